@@ -2,9 +2,10 @@ package cmd
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/spf13/cobra"
@@ -128,7 +129,7 @@ func instantAgo(a *app.App, cmd *cobra.Command, age string) (time.Time, error) {
 			"--older-than: informe uma idade como 180d, ou uma data; ou então --key ou --event",
 		))
 	}
-	if m := minutesOrMonths.FindStringSubmatch(age); m != nil {
+	if m := minutesOrMonths().FindStringSubmatch(age); m != nil {
 		return time.Time{}, exit.AsUsage(bilingual.Errorf(
 			"--older-than %[1]sm could be minutes or months: write %[1]smin, or days such as 180d",
 			"--older-than %[1]sm pode ser minutos ou meses: escreva %[1]smin, ou dias como 180d", m[1]))
@@ -138,4 +139,4 @@ func instantAgo(a *app.App, cmd *cobra.Command, age string) (time.Time, error) {
 }
 
 // minutesOrMonths matches an age such as 6m, which many type for months. A purge cannot be taken back.
-var minutesOrMonths = regexp.MustCompile(`^\s*[+-]?([0-9.]+) *m\s*$`)
+var minutesOrMonths = lazy.Regexp(`^\s*[+-]?([0-9.]+) *m\s*$`)

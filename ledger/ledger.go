@@ -11,7 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/ledger/internal/group"
+	"reprise.dev/reprise/ledger/group"
 )
 
 // Defaults of [Options].

@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/ledger/canonical"
-	"reprise.dev/reprise/ledger/internal/group"
+	"reprise.dev/reprise/ledger/group"
 )
 
 // Kinds of occurrence. The log has a line for everything but plain success.

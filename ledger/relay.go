@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"reprise.dev/reprise/ledger/internal/group"
+	"reprise.dev/reprise/ledger/group"
 	"reprise.dev/reprise/schema/failpoint"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/ledger/canonical"
-	"reprise.dev/reprise/ledger/internal/group"
+	"reprise.dev/reprise/ledger/group"
 	"reprise.dev/reprise/schema/failpoint"
 )
 

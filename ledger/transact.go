@@ -11,7 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/ledger/internal/group"
+	"reprise.dev/reprise/ledger/group"
 )
 
 // Write carries out effects in the ledger's own database, inside the transaction that records them. It returns one

@@ -2,15 +2,16 @@ package schema
 
 import (
 	"io/fs"
-	"regexp"
 	"slices"
+
+	"reprise.dev/reprise/schema/lazy"
 )
 
 var (
-	createdTable = regexp.MustCompile(`(?m)^create table (?:if not exists )?(?:ESQUEMA\.)?(\w+)`)
+	createdTable = lazy.Regexp(`(?m)^create table (?:if not exists )?(?:ESQUEMA\.)?(\w+)`)
 	// To replace a function takes no lock on the tables that it uses.
-	copiesAndComments = regexp.MustCompile(`(?ms)^-- Copies from .*?^-- End of the copies|^ *--[^\n]*`)
-	word              = regexp.MustCompile(`\w+`)
+	copiesAndComments = lazy.Regexp(`(?ms)^-- Copies from .*?^-- End of the copies|^ *--[^\n]*`)
+	word              = lazy.Regexp(`\w+`)
 )
 
 // alteredTables returns the tables that the migrations after a version name, and so may lock. It leaves out two that
@@ -19,11 +20,11 @@ func alteredTables(from int64) (tables []string) {
 	var named []string
 	for _, file := range must(fs.Glob(migrationFiles, "*.sql")) {
 		text := string(must(fs.ReadFile(migrationFiles, file)))
-		for _, match := range createdTable.FindAllStringSubmatch(text, -1) {
+		for _, match := range createdTable().FindAllStringSubmatch(text, -1) {
 			tables = append(tables, match[1])
 		}
 		if must(migrationVersion(file)) > from {
-			named = append(named, word.FindAllString(copiesAndComments.ReplaceAllString(text, ""), -1)...)
+			named = append(named, word().FindAllString(copiesAndComments().ReplaceAllString(text, ""), -1)...)
 		}
 	}
 	return slices.DeleteFunc(tables, func(name string) bool {

@@ -86,13 +86,18 @@ func compareEnvironments(database, want string) error {
 // while a program runs. A database that is not migrated has no name.
 func checkEnvironment(ctx context.Context, conn *pgx.Conn, want string) error {
 	var name string
-	err := conn.QueryRow(ctx, environmentSQL, withoutPreparing(conn)...).Scan(&name)
-	var said *pgconn.PgError
-	if errors.As(err, &said) && said.Code == pgerrcode.UndefinedTable {
+	err := conn.QueryRow(ctx, environmentSQL).Scan(&name)
+	if isUnmigrated(err) {
 		return nil
 	}
 	if err != nil {
 		return fmt.Errorf("read the environment: %w", err)
 	}
 	return compareEnvironments(name, want)
+}
+
+// isUnmigrated reports whether a statement has failed for want of its table, or of that table's schema.
+func isUnmigrated(err error) bool {
+	said, isOfServer := errors.AsType[*pgconn.PgError](err)
+	return isOfServer && (said.Code == pgerrcode.UndefinedTable || said.Code == pgerrcode.InvalidSchemaName)
 }

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 
+	"reprise.dev/reprise/schema/lazy"
+
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
@@ -27,14 +29,14 @@ const takenNamesSQL = `
 			and not exists (select from pg_index
 				where indexrelid = pg_class.oid and indrelid = to_regclass('evento_arquivado'))) taken(name)`
 
-var functionCreation = regexp.MustCompile(`create (?:or replace )?function (?:ESQUEMA\.)?(\w+)`)
+var functionCreation = lazy.Regexp(`create (?:or replace )?function (?:ESQUEMA\.)?(\w+)`)
 
 // checkNames refuses to migrate a schema in which somebody else has used a name of the migrations after version.
 func checkNames(ctx context.Context, pool *pgxpool.Pool, schema string, version int64) error {
 	var taken string
 	err := pool.QueryRow(ctx, takenNamesSQL, pgx.StrictNamedArgs{
 		"schema":    schema,
-		"functions": namesAfter(version, functionCreation),
+		"functions": namesAfter(version, functionCreation()),
 		"indexes":   namesAfter(version, regexp.MustCompile(`create (?:unique )?index if not exists (\w+)`)),
 	}).Scan(&taken)
 	if err != nil {

@@ -94,10 +94,10 @@ where c.relnamespace = (select relnamespace from pg_class where oid = to_regclas
 // checkHidden refuses a connection with hidden rows: they would count as missing, or as not sent.
 func checkHidden(ctx context.Context, conn interface {
 	QueryRow(ctx context.Context, sql string, args ...any) pgx.Row
-}, once ...any,
+},
 ) error {
 	var tables string
-	if err := conn.QueryRow(ctx, hiddenSQL, once...).Scan(&tables); err != nil {
+	if err := conn.QueryRow(ctx, hiddenSQL).Scan(&tables); err != nil {
 		return fmt.Errorf("look for hidden rows: %w", err)
 	}
 	if tables == "" {

@@ -48,7 +48,7 @@ func Removal(ctx context.Context, pool *pgxpool.Pool) (statement string, err err
 	err = pool.QueryRow(ctx, removalSQL, pgx.StrictNamedArgs{
 		"schema": place, "queue": queue.schema,
 		"tables":    append(namesAfter(0, regexp.MustCompile(tableCreation)), versionTable),
-		"functions": namesAfter(0, functionCreation),
+		"functions": namesAfter(0, functionCreation()),
 	}).Scan(&statement)
 	if err != nil {
 		return "", fmt.Errorf("look for foreign objects in schema %s: %w", place, err)

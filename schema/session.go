@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 
@@ -127,19 +128,55 @@ where n.oid = case
     when $1::text is not null then to_regnamespace(quote_ident($1))
     else coalesce((select relnamespace from pg_class where oid = to_regclass('efeito_aplicado')), quote_ident(current_schema())::regnamespace) end`
 
-// settleSQL runs on each new connection: it sets the search_path to $1, and synchronous commits.
+// settleSQL runs on each new connection: it sets the search_path to $4, and synchronous commits. It also returns the
+// result of [differentSQL]. The format takes the expression for the name of the environment.
 const settleSQL = `
-select set_config('search_path', quote_ident($1), false),
+select (%s), (%s), set_config('search_path', quote_ident($4), false),
     set_config('synchronous_commit', case current_setting('synchronous_commit') when 'off' then 'on' else current_setting('synchronous_commit') end, false)`
 
 func (s *sessions) prepare(ctx context.Context, conn *pgx.Conn) error {
 	if err := registerTypes(ctx, conn); err != nil {
 		return err
 	}
-	once := withoutPreparing(conn)
+	if s.pooled {
+		return s.checkPooled(ctx, conn)
+	}
+	name, err := s.inUse(ctx, conn)
+	if err != nil {
+		return err
+	}
+	if s.own {
+		if _, err := conn.Exec(ctx, rememberPathSQL, pgx.QueryExecModeExec, name); err != nil {
+			return err
+		}
+	}
 	var different string
-	if err := conn.QueryRow(ctx, differentSQL, append(once, differentArgs()...)...).Scan(&different); err != nil {
-		if s.pooled && errors.Is(err, context.DeadlineExceeded) {
+	var environment *string
+	settle := func(environmentSQL string) error {
+		args := slices.Concat([]any{pgx.QueryExecModeExec}, differentArgs(), []any{name})
+		return conn.QueryRow(ctx, fmt.Sprintf(settleSQL, differentSQL, environmentSQL), args...).
+			Scan(&different, &environment, nil, nil)
+	}
+	if s.environment != nil {
+		err = settle(`select coalesce((select nome from ` + pgx.Identifier{name, "ambiente"}.Sanitize() + `), '')`)
+	}
+	if s.environment == nil || isUnmigrated(err) {
+		err = settle(`select null::text`)
+	}
+	if err != nil {
+		return fmt.Errorf("set the connection up: %w", err)
+	}
+	if err := sessionError(different); err != nil || environment == nil {
+		return err
+	}
+	return compareEnvironments(*environment, *s.environment)
+}
+
+// checkPooled only looks at a connection.
+func (s *sessions) checkPooled(ctx context.Context, conn *pgx.Conn) error {
+	var different string
+	if err := conn.QueryRow(ctx, differentSQL, differentArgs()...).Scan(&different); err != nil {
+		if errors.Is(err, context.DeadlineExceeded) {
 			return explain(err,
 				"the pooler gave no connection to the server: is its pool_size used up?",
 				"o pooler não deu nenhuma conexão com o servidor: o pool_size dele se esgotou?")
@@ -153,20 +190,9 @@ func (s *sessions) prepare(ctx context.Context, conn *pgx.Conn) error {
 	if err != nil {
 		return err
 	}
-	if s.own && !s.pooled {
-		if _, err := conn.Exec(ctx, rememberPathSQL, append(once, name)...); err != nil {
-			return err
-		}
-	}
-	if !s.pooled {
-		if _, err := conn.Exec(ctx, settleSQL, append(once, name)...); err != nil {
-			return err
-		}
-		return s.compare(ctx, conn)
-	}
 	// A pooler would keep the setting on the server's connection, for other clients.
 	var found *string
-	if err := conn.QueryRow(ctx, schemaSQL, append(once, nil)...).Scan(&found); err != nil &&
+	if err := conn.QueryRow(ctx, schemaSQL, nil).Scan(&found); err != nil &&
 		!errors.Is(err, pgx.ErrNoRows) {
 		return fmt.Errorf("find the schema: %w", err)
 	}
@@ -181,15 +207,8 @@ func (s *sessions) prepare(ctx context.Context, conn *pgx.Conn) error {
 			name, pgx.Identifier{name}.Sanitize(),
 		)
 	}
-	if err := checkHidden(ctx, conn, once...); err != nil {
+	if err := checkHidden(ctx, conn); err != nil || s.environment == nil {
 		return err
-	}
-	return s.compare(ctx, conn)
-}
-
-func (s *sessions) compare(ctx context.Context, conn *pgx.Conn) error {
-	if s.environment == nil {
-		return nil
 	}
 	return checkEnvironment(ctx, conn, *s.environment)
 }

@@ -4,15 +4,12 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"io/fs"
 	"strconv"
 	"strings"
 
-	"github.com/jackc/pgerrcode"
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
@@ -115,8 +112,7 @@ func versionAndQueue(ctx context.Context, pool *pgxpool.Pool) (version int64, qu
 // versionOf runs one of the queries above; a missing table is version 0.
 func versionOf(ctx context.Context, pool *pgxpool.Pool, query string, more ...any) (version int64, err error) {
 	err = pool.QueryRow(ctx, query, pgx.QueryExecModeExec).Scan(append([]any{&version}, more...)...)
-	var pgErr *pgconn.PgError
-	if errors.As(err, &pgErr) && (pgErr.Code == pgerrcode.UndefinedTable || pgErr.Code == pgerrcode.InvalidSchemaName) {
+	if isUnmigrated(err) {
 		return 0, nil
 	}
 	if err != nil {

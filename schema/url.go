@@ -4,9 +4,10 @@ import (
 	"cmp"
 	"net"
 	"net/url"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -81,7 +82,7 @@ func describe(conn *pgconn.Config) (name, place string) {
 // HasPassword reports whether the text of a URL itself holds a password.
 func HasPassword(text string) bool {
 	if !isURL(text) {
-		return passwordSetting.MatchString(escapedOrQuoted.ReplaceAllString(text, "x"))
+		return passwordSetting().MatchString(escapedOrQuoted().ReplaceAllString(text, "x"))
 	}
 	u, err := url.Parse(text)
 	if err != nil {
@@ -92,15 +93,15 @@ func HasPassword(text string) bool {
 }
 
 var (
-	passwordSetting = regexp.MustCompile(`(?:^|\s)password\s*=`)
-	escapedOrQuoted = regexp.MustCompile(`\\.|'(?:\\.|[^'\\])*'`)
-	sslmodeSetting  = regexp.MustCompile(`(?:^|\s)sslmode\s*=`)
+	passwordSetting = lazy.Regexp(`(?:^|\s)password\s*=`)
+	escapedOrQuoted = lazy.Regexp(`\\.|'(?:\\.|[^'\\])*'`)
+	sslmodeSetting  = lazy.Regexp(`(?:^|\s)sslmode\s*=`)
 )
 
 // namesTLS reports whether the text sets sslmode.
 func namesTLS(text string) bool {
 	if !isURL(text) {
-		return sslmodeSetting.MatchString(escapedOrQuoted.ReplaceAllString(text, "x"))
+		return sslmodeSetting().MatchString(escapedOrQuoted().ReplaceAllString(text, "x"))
 	}
 	u, err := url.Parse(text)
 	return err == nil && u.Query().Get("sslmode") != ""

@@ -1,8 +1,9 @@
 package tui
 
 import (
-	"regexp"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
@@ -46,13 +47,13 @@ func (a *app) repeat(key rune) tea.Cmd {
 	return tea.Batch(cmds...)
 }
 
-var tabStart = regexp.MustCompile(`(?:^|[ \[])([0-9]) \pL`)
+var tabStart = lazy.Regexp(`(?:^|[ \[])([0-9]) \pL`)
 
 // tabAt returns the key of the tab in a column; 0 if there is none.
 func (a *app) tabAt(x int) rune {
 	var key rune
 	line := a.lines()[tabsLine]
-	for _, at := range tabStart.FindAllStringSubmatchIndex(line, -1) {
+	for _, at := range tabStart().FindAllStringSubmatchIndex(line, -1) {
 		if ansi.StringWidth(line[:at[2]]) <= x+1 {
 			key = rune(line[at[2]])
 		}

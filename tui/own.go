@@ -6,9 +6,10 @@ import (
 	"errors"
 	"maps"
 	"os/exec"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -26,7 +27,7 @@ import (
 // selectedID stands in a command for the id of what is selected.
 const selectedID = "{id}"
 
-var ownName = regexp.MustCompile(`^[a-z][a-z0-9_-]*$`)
+var ownName = lazy.Regexp(`^[a-z][a-z0-9_-]*$`)
 
 // Check says what is wrong with the keys and commands of a configuration.
 func Check(bound, own map[string][]string) error {
@@ -36,7 +37,7 @@ func Check(bound, own map[string][]string) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(own)) {
 		switch {
-		case !ownName.MatchString(name):
+		case !ownName().MatchString(name):
 			say("commands.%s: a name has small letters, digits, _ and -", "commands.%s: um nome tem letras minúsculas, dígitos, _ e -",
 				name)
 		case slices.ContainsFunc(commands, func(c command) bool { return slices.Contains(c.names, name) }):

@@ -5,10 +5,11 @@ package config
 import (
 	"errors"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/BurntSushi/toml"
 	"github.com/agnivade/levenshtein"
@@ -268,7 +269,7 @@ func Parse(text string) (Config, error) {
 	return c, nil
 }
 
-var word = regexp.MustCompile(`[^\s"']{2,}`)
+var word = lazy.Regexp(`[^\s"']{2,}`)
 
 // withoutValue removes the line's value from a parser's message: it may be a secret without quotes.
 func withoutValue(message, text string, line int) string {
@@ -277,7 +278,7 @@ func withoutValue(message, text string, line int) string {
 	if _, after, found := strings.Cut(value, "="); found {
 		value = after
 	}
-	return word.ReplaceAllStringFunc(message, func(w string) string {
+	return word().ReplaceAllStringFunc(message, func(w string) string {
 		if strings.Contains(value, w) {
 			return "…"
 		}
@@ -285,11 +286,11 @@ func withoutValue(message, text string, line int) string {
 	})
 }
 
-var incompatible = regexp.MustCompile(`line (\d+) \(last key "(.+)"\): (?:incompatible types: .* destination has type (\w+)|type mismatch)`)
+var incompatible = lazy.Regexp(`line (\d+) \(last key "(.+)"\): (?:incompatible types: .* destination has type (\w+)|type mismatch)`)
 
 // wrongType says in TOML's terms which type a key needs. The parser names those of Go.
 func wrongType(err error) error {
-	found := incompatible.FindStringSubmatch(err.Error())
+	found := incompatible().FindStringSubmatch(err.Error())
 	if found == nil {
 		return err
 	}

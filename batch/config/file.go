@@ -7,9 +7,10 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/provider/recipient"
@@ -121,7 +122,7 @@ func (c *Config) exposed() (warnings []error) {
 }
 
 // telling matches names of headers and parameters that usually hold secrets.
-var telling = regexp.MustCompile(`(?i)auth|token|key|secret|passw|cookie|signature|credential`)
+var telling = lazy.Regexp(`(?i)auth|token|key|secret|passw|cookie|signature|credential`)
 
 // inClear lists the keys that hold a secret itself instead of a reference.
 func (c *Config) inClear() (keys []string) {
@@ -129,14 +130,14 @@ func (c *Config) inClear() (keys []string) {
 		database := key == "database" || strings.HasPrefix(key, "sources.") && strings.HasSuffix(key, ".url")
 		isLookedUp := recipient.ColumnOf(string(ref)) != ""
 		if !ref.IsReference() && !isLookedUp && (database && schema.HasPassword(string(ref)) || !database &&
-			telling.MatchString(key)) {
+			telling().MatchString(key)) {
 			keys = append(keys, key)
 		}
 	}
 	for name, p := range c.Providers {
 		for key, address := range map[string]string{"url": p.URL, "look_up_url": p.LookUpURL, "look_up.url": p.Search.URL} {
 			u, err := url.Parse(address)
-			if err == nil && telling.MatchString(u.RawQuery) {
+			if err == nil && telling().MatchString(u.RawQuery) {
 				keys = append(keys, "providers."+name+"."+key)
 			}
 		}

@@ -4,9 +4,10 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
@@ -17,7 +18,7 @@ import (
 
 // usesRecipient does not match .recipient, which is null and would send a request without its address. The word
 // is enough, even in a comment, because the syntax tree would refuse configurations that work.
-var usesRecipient = regexp.MustCompile(`(^|[^.\w])recipient\b`)
+var usesRecipient = lazy.Regexp(`(^|[^.\w])recipient\b`)
 
 // dottedName finds the same slip for any looked-up value, or returns "".
 func dottedName(program string) string {
@@ -46,7 +47,7 @@ func (c *Config) validateRecipients(p *problems) {
 		p.say(dottedName(contract.Request) == recipient.Member,
 			"providers.%s.request: write recipient without a dot before it, as in recipient.email",
 			"providers.%s.request: escreva recipient sem ponto antes, como em recipient.email", e.Provider)
-		p.say(known && !looksUp && !usesRecipient.MatchString(contract.Request),
+		p.say(known && !looksUp && !usesRecipient().MatchString(contract.Request),
 			"%s: providers.%s.request does not use the row, as in {to: recipient.email}",
 			"%s: providers.%s.request não usa a linha, como em {to: recipient.email}", where, e.Provider)
 	}

@@ -4,10 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/record"
@@ -72,13 +73,13 @@ func (c *Config) forEach(s Schedule, q record.Request) (list []record.Request) {
 	}
 	for _, name := range names {
 		one := q
-		one.ID, one.Handler = q.ID+"-"+notInID.ReplaceAllString(name, "_"), name
+		one.ID, one.Handler = q.ID+"-"+notInID().ReplaceAllString(name, "_"), name
 		list = append(list, one)
 	}
 	return list
 }
 
-var notInID = regexp.MustCompile(`[^A-Za-z0-9._:-]`)
+var notInID = lazy.Regexp(`[^A-Za-z0-9._:-]`)
 
 // RunDay queues a schedule's replay of one date: a check also if that day was checked before, and an apply only if the
 // schedule has left that day undone.

@@ -24,7 +24,7 @@ func (c *Config) validateSources(p *problems) {
 				"sources.%s: rows.type %q é também o de sources.%s, e os ids delas colidiriam", name, kind, ofType[kind])
 			ofType[kind] = name
 		}
-		p.value(name == "" || !environmentName.MatchString(name), "sources", name,
+		p.value(name == "" || !environmentName().MatchString(name), "sources", name,
 			"a name has letters, digits, '.', '_' and '-', 63 at most",
 			"um nome tem letras, dígitos, '.', '_' e '-', no máximo 63")
 		for _, err := range c.source(name).Problems() {

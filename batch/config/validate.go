@@ -5,11 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/base/secret"
@@ -54,10 +55,10 @@ func (p *problems) oneOf(key, value string, list ...string) {
 }
 
 // environmentName matches the names that the database accepts, and none.
-var environmentName = regexp.MustCompile(`^([A-Za-z0-9][A-Za-z0-9._-]{0,62})?$`)
+var environmentName = lazy.Regexp(`^([A-Za-z0-9][A-Za-z0-9._-]{0,62})?$`)
 
 // IsEnvironmentName reports whether the database accepts a name for its environment.
-func IsEnvironmentName(name string) bool { return name != "" && environmentName.MatchString(name) }
+func IsEnvironmentName(name string) bool { return name != "" && environmentName().MatchString(name) }
 
 func (p *problems) zone(key, name string) {
 	_, err := schedule.Zone(name)
@@ -70,7 +71,7 @@ func (p *problems) zone(key, name string) {
 func (c *Config) Validate() error {
 	var p problems
 	p.zone("zone", c.Zone)
-	p.value(!environmentName.MatchString(c.Environment), "environment", c.Environment,
+	p.value(!environmentName().MatchString(c.Environment), "environment", c.Environment,
 		"letters, digits, '.', '_' and '-', 63 at most", "letras, dígitos, '.', '_' e '-', no máximo 63")
 	p.oneOf("language", c.Language, "", "en", "pt")
 	p.oneOf("theme", c.Theme, "", "auto", "dark", "light", "mono", "plain")
@@ -203,7 +204,7 @@ func (c *Config) extendsQuarantine(p provider.Config) bool {
 	return p.ActsWithin == provider.Default().ActsWithin && q >= p.Timeout+c.Ledger.Margin && q < c.lifetime(p)
 }
 
-var slug = regexp.MustCompile(`^[a-z0-9_-]+$`)
+var slug = lazy.Regexp(`^[a-z0-9_-]+$`)
 
 // Doubts returns the warnings of a valid configuration that a program has built itself. [Load] puts them into Warnings.
 func (c *Config) Doubts() []error { return c.doubts() }
@@ -232,7 +233,7 @@ func (c *Config) doubts() (doubts problems) {
 	}
 	ping, _ := c.Health.Ping.Read() // reported where it is used
 	for i, s := range c.Schedules {
-		doubts.say(strings.Contains(ping, "/{schedule}") && !slug.MatchString(s.Name),
+		doubts.say(strings.Contains(ping, "/{schedule}") && !slug().MatchString(s.Name),
 			"schedule %d (%s): health.ping uses the name as a slug, and healthchecks.io takes only a-z, 0-9, - and _; "+
 				"rename it, with formerly",
 			"schedule %d (%s): health.ping usa o nome como slug, e o healthchecks.io só aceita a-z, 0-9, - e _; "+

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/schema/lazy"
+
 	"github.com/jackc/pgerrcode"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -93,7 +95,7 @@ func (q *Query) describe(ctx context.Context, pool *pgxpool.Pool) (*shape, error
 const probedID = "current_setting('server_encoding'::text)"
 
 // pinned matches a condition that leaves a scan of the archive only the probed event.
-var pinned = regexp.MustCompile(`\(\(?` + archiveAlias + `\w*\.id(\)::text)? = ` + regexp.QuoteMeta(probedID) + `\)`)
+var pinned = lazy.Regexp(`\(\(?` + archiveAlias + `\w*\.id(\)::text)? = ` + regexp.QuoteMeta(probedID) + `\)`)
 
 // withoutMaterializing lets the planner merge each "with" query. It moves no condition into one that is used twice.
 func withoutMaterializing(sql string) string {
@@ -128,7 +130,7 @@ func (q *Query) takesEventsAlone(ctx context.Context, pool *pgxpool.Pool) (alone
 			alone = true
 			for step := range plan.All() {
 				if strings.HasPrefix(step.Alias, archiveAlias) && step.Relation != "" {
-					alone = alone && pinned.MatchString(step.IndexCond+step.Recheck+step.Filter)
+					alone = alone && pinned().MatchString(step.IndexCond+step.Recheck+step.Filter)
 				}
 			}
 			return err

@@ -1,11 +1,11 @@
 package message
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
-	"sync"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -57,9 +57,7 @@ func isSameSecond(first, last any) bool {
 }
 
 // digestPattern finds a hash, and a long program that was cut and ends with one. Neither shows what has changed.
-var digestPattern = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^[0-9a-f]{64}$|[^/]… \([0-9a-f]+\)$`)
-})
+var digestPattern = lazy.Regexp(`^[0-9a-f]{64}$|[^/]… \([0-9a-f]+\)$`)
 
 func isDigest(argument any) bool {
 	value, isMessage := argument.(Message)

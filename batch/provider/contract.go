@@ -12,10 +12,11 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/clock"
 	"reprise.dev/reprise/batch/base/secret"
@@ -349,7 +350,7 @@ func (c Config) statusProblems(where string) (problems []error) {
 }
 
 // variableHost matches a URL whose author expects a row to supply the host.
-var variableHost = regexp.MustCompile(`^(https?://)?([@${]|\\\(|\.content|recipient\b)`)
+var variableHost = lazy.Regexp(`^(https?://)?([@${]|\\\(|\.content|recipient\b)`)
 
 var errVariableHost = bilingual.New(
 	`not an http or https URL. For a URL of each row, select it in the query recipient, and write url = "recipient:COLUMN"`,
@@ -359,7 +360,7 @@ func (c Config) checkURL(text string) error {
 	u, err := url.Parse(text)
 	isInvalid := err != nil || u.Hostname() == "" || !slices.Contains([]string{"http", "https"}, u.Scheme)
 	switch {
-	case (isInvalid || u.User != nil) && variableHost.MatchString(text):
+	case (isInvalid || u.User != nil) && variableHost().MatchString(text):
 		return errVariableHost
 	case isInvalid:
 		return bilingual.Errorf("not an http or https URL", "não é uma URL http ou https")

@@ -83,7 +83,7 @@ func credentialsOf(a ledger.Attempt) (ofAll, ofFailures []string) {
 	for _, column := range recipient.Credentials(a.Context) {
 		value := gjson.GetBytes(a.Context, recipient.Member+"."+gjson.Escape(column)).String()
 		ofFailures = append(ofFailures, value)
-		if secretName.MatchString(column) {
+		if secretName().MatchString(column) {
 			ofAll = append(ofAll, value)
 		}
 	}
@@ -99,7 +99,7 @@ func (c Config) AskedWithRow(ctx context.Context, e ledger.Effect) (json.RawMess
 	}
 	hidden := append(c.newShaper(program).columnsReaching(ctx, e, envelopeMembers), c.LookedUpColumns()...)
 	for column := range gjson.GetBytes(e.Context, recipient.Member).Map() {
-		if secretName.MatchString(column) {
+		if secretName().MatchString(column) {
 			hidden = append(hidden, column)
 		}
 	}

@@ -2,8 +2,9 @@ package provider
 
 import (
 	"context"
-	"regexp"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/ledger/canonical"
@@ -31,13 +32,13 @@ func tryOf(ctx context.Context) Try {
 // LongestWords is the number of bytes that are quoted from an answer.
 const LongestWords = 240
 
-var mailbox = regexp.MustCompile(`("[^"]*"|[^\s<>"]+)@`)
+var mailbox = lazy.Regexp(`("[^"]*"|[^\s<>"]+)@`)
 
 // ShortWords shortens what a provider said, for logs and for the reason why a run waits. No erasure reaches those, so
 // the names of mailboxes are left out; the effect's own log has the whole text.
 func ShortWords(said message.Message) message.Message {
 	text := said.String()
-	short := mailbox.ReplaceAllLiteralString(strings.Join(strings.Fields(text), " "), "…@")
+	short := mailbox().ReplaceAllLiteralString(strings.Join(strings.Fields(text), " "), "…@")
 	short = canonical.Shorten(short, LongestWords)
 	if short == text {
 		return said // it keeps its translation

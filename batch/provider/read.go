@@ -11,13 +11,14 @@ import (
 	"maps"
 	"math"
 	"net/http"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 
@@ -124,7 +125,7 @@ func (p *Provider) awaitTurnToRead(ctx context.Context) error {
 }
 
 // lostSegment is what a null or an empty text leaves in a path.
-var lostSegment = regexp.MustCompile(`^/$|//|/null(/|$)`)
+var lostSegment = lazy.Regexp(`^/$|//|/null(/|$)`)
 
 // buildRead refuses a request that has lost a value, because its answer would be about all rows, or about none.
 func (s *shaper) buildRead(ctx context.Context, kind string, about ledger.Attempt) (request, error) {
@@ -152,7 +153,7 @@ func (s *shaper) buildRead(ctx context.Context, kind string, about ledger.Attemp
 	isPlainGet := asked.method == http.MethodGet && asked.body == nil
 	isSearch := asked.method == http.MethodPost && contract.Listed(RouteOf(asked.method, asked.url)) == ""
 	switch {
-	case lostSegment.MatchString(path) || slices.ContainsFunc(slices.Collect(maps.Values(query)), isLost):
+	case lostSegment().MatchString(path) || slices.ContainsFunc(slices.Collect(maps.Values(query)), isLost):
 		return asked, bilingual.New(`a value of the path or query is null or empty; skip such rows with "when"`,
 			`um valor de path ou query é nulo ou vazio; pule essas linhas com "when"`)
 	case !isPlainGet && !isSearch:
@@ -207,11 +208,11 @@ func (w *web) readOnce(ctx context.Context, asked request, credentials ...string
 	return Reading{got.status, plainHeaders(got.header), got.body, fmt.Sprintf("%x", sum[:8]), limitOf(asked)}, w.judgeRead(got)
 }
 
-var limitName = regexp.MustCompile(`(?i)^(limit|per_?page|page_?size|max_?results)$`)
+var limitName = lazy.Regexp(`(?i)^(limit|per_?page|page_?size|max_?results)$`)
 
 func limitOf(asked request) (limit int) {
 	for name, values := range asked.url.Query() {
-		if limitName.MatchString(name) {
+		if limitName().MatchString(name) {
 			limit, _ = strconv.Atoi(values[0]) // Any other text is no limit.
 		}
 	}

@@ -4,9 +4,10 @@ import (
 	"cmp"
 	"maps"
 	"net/mail"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/provider/mailer"
@@ -88,7 +89,7 @@ func addressOf(v any) *mail.Address {
 }
 
 // freeHeader matches the headers that say nothing of sender, recipients or body.
-var freeHeader = regexp.MustCompile(`^(?i:(X|List)-[a-z0-9-]{1,60}|In-Reply-To|References|Auto-Submitted)$`)
+var freeHeader = lazy.Regexp(`^(?i:(X|List)-[a-z0-9-]{1,60}|In-Reply-To|References|Auto-Submitted)$`)
 
 func mailHeaders(v any) (map[string]string, error) {
 	members, ok := v.(map[string]any)
@@ -97,7 +98,7 @@ func mailHeaders(v any) (map[string]string, error) {
 	}
 	all := map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(members)) {
-		if !validName(name) || !freeHeader.MatchString(name) {
+		if !validName(name) || !freeHeader().MatchString(name) {
 			return nil, message.NewError(
 				message.UnknownMember("headers."+name, "X-…, List-…, In-Reply-To, References, Auto-Submitted"))
 		}

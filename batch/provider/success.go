@@ -7,9 +7,10 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 )
@@ -22,7 +23,7 @@ import (
 var knownSuccesses = strings.Fields(`ok success successful succeeded done complete completed active trialing paid
 	captured refunded posted processed sent delivered accepted received queued`)
 
-var statusName = regexp.MustCompile(`(?i)^(state|result|result_?code|outcome)$|status$`)
+var statusName = lazy.Regexp(`(?i)^(state|result|result_?code|outcome)$|status$`)
 
 // needsKnownSuccess reports whether neither the contract nor a receipt says what a success looks like.
 func (c *Config) needsKnownSuccess() bool {
@@ -38,7 +39,7 @@ func isKnownSuccess(r reply) bool {
 	}
 	hasStatus := false
 	for name, value := range gjson.ParseBytes(r.body).Map() {
-		if !statusName.MatchString(name) || value.Type == gjson.Null || value.Type == gjson.JSON {
+		if !statusName().MatchString(name) || value.Type == gjson.Null || value.Type == gjson.JSON {
 			continue
 		}
 		if !slices.Contains(knownSuccesses, strings.ToLower(value.String())) {
@@ -49,7 +50,7 @@ func isKnownSuccess(r reply) bool {
 	return hasStatus || r.status == http.StatusNoContent || anySign([]Sign{"id", "sid", "ok=true"}, r)
 }
 
-var failureWord = regexp.MustCompile(`^(?i:fail(ed|ure)?(withwarning)?|error|declined|rejected|refused)$`)
+var failureWord = lazy.Regexp(`^(?i:fail(ed|ure)?(withwarning)?|error|declined|rejected|refused)$`)
 
 // reportsFailure reports whether the top-level status of an answer says that nothing has happened. A request that sets
 // a status, as that of an order to "rejected", gets its own word back.
@@ -57,7 +58,7 @@ func reportsFailure(r reply) bool {
 	answered := topLevelOf(r.body)
 	return slices.ContainsFunc([]string{"status", "result", "ack"}, func(name string) bool {
 		word := strings.TrimSpace(answered[name].Str)
-		return word != "" && failureWord.MatchString(word) && !strings.EqualFold(topLevelOf(storable(r.asked))[name].Str, word)
+		return word != "" && failureWord().MatchString(word) && !strings.EqualFold(topLevelOf(storable(r.asked))[name].Str, word)
 	})
 }
 

@@ -123,7 +123,7 @@ func (f *TenantFinder) looksUpCredential(ctx context.Context, e ledger.Effect) (
 		return false, err
 	}
 	isInHeader := f.shaper.looksUp || len(f.shaper.columnsReaching(ctx, e, []string{"headers"})) > 0
-	isInURL := slices.ContainsFunc(f.shaper.columnsReaching(ctx, e, envelopeMembers), secretName.MatchString)
+	isInURL := slices.ContainsFunc(f.shaper.columnsReaching(ctx, e, envelopeMembers), secretName().MatchString)
 	f.hasCredential = new(isInHeader || isInURL)
 	return *f.hasCredential, nil
 }

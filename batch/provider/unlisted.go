@@ -5,12 +5,13 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 
@@ -79,12 +80,12 @@ func (c Config) ExplainUnlisted(reason string, answer json.RawMessage) error {
 	return explanation
 }
 
-var errorCode = regexp.MustCompile(`^[\w.-]{1,80}$`)
+var errorCode = lazy.Regexp(`^[\w.-]{1,80}$`)
 
 // unlistedErrorOf returns the code with which a 2xx answer has made its effect uncertain, or "".
 func unlistedErrorOf(reason string, answer json.RawMessage) string {
 	code := at(answer, "error").Str
-	if (reason != ReasonNoReceipt && reason != ReasonSaidNo) || !errorCode.MatchString(code) {
+	if (reason != ReasonNoReceipt && reason != ReasonSaidNo) || !errorCode().MatchString(code) {
 		return ""
 	}
 	return code

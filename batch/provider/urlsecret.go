@@ -3,9 +3,10 @@ package provider
 import (
 	"maps"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 )
 
 // A provider may quote the request in its answer, and a URL may hold a key. But programs read answers, so a mask must
@@ -13,17 +14,17 @@ import (
 
 var (
 	// secretName is that of a parameter whose value is a secret, whatever it looks like.
-	secretName = regexp.MustCompile(`(?i)(api|access|auth|secret|private|subscription|license)[-_.]?(key|token)$|` +
+	secretName = lazy.Regexp(`(?i)(api|access|auth|secret|private|subscription|license)[-_.]?(key|token)$|` +
 		`(^|[-_.])token$|(secret|password|passwd|signature|credential)s?$|^(pass|pwd|sig|auth|authorization)$`)
 	// vagueName may as well be that of a coupon's code, or of the key to sort by.
-	vagueName = regexp.MustCompile(`(?i)^(key|code|appid)$|token$`)
+	vagueName = lazy.Regexp(`(?i)^(key|code|appid)$|token$`)
 	// plainWords are such as "balance_transactions", "chat.postMessage" and "mg2.example.com".
-	plainWords = regexp.MustCompile(`^(([A-Z]?[a-z]{2,15}[-_.,]?){1,6}|[a-z\d-]+(\.[a-z\d-]+)*\.[a-z]{2,10})$`)
+	plainWords = lazy.Regexp(`^(([A-Z]?[a-z]{2,15}[-_.,]?){1,6}|[a-z\d-]+(\.[a-z\d-]+)*\.[a-z]{2,10})$`)
 )
 
 func looksLikeToken(text string) bool {
 	const shortestToken = 12
-	return len(text) >= shortestToken && !plainWords.MatchString(text)
+	return len(text) >= shortestToken && !plainWords().MatchString(text)
 }
 
 // secretsInURLs returns the values that their names show to be keys, and the other parts that look like a token, as
@@ -41,7 +42,7 @@ func secretsInURLs(addresses ...string) (keys, suspects []string) {
 			}
 			value, _ := url.QueryUnescape(written) // A faulty escape leaves only the written form.
 			isToken := looksLikeToken(written)
-			isKey := secretName.MatchString(name) || (vagueName.MatchString(name) && isToken)
+			isKey := secretName().MatchString(name) || (vagueName().MatchString(name) && isToken)
 			if isKey && hasValue {
 				keys = append(keys, written, value)
 			} else if isToken {
@@ -62,6 +63,6 @@ func secretsInURLs(addresses ...string) (keys, suspects []string) {
 func secretsOfCustomer(to *url.URL) []string {
 	keys, suspects := secretsInURLs(to.String())
 	parts := slices.Concat(strings.Split(to.Path, "/"), slices.Concat(slices.Collect(maps.Values(to.Query()))...))
-	return slices.Concat(keys, suspects, slices.DeleteFunc(parts, plainWords.MatchString),
+	return slices.Concat(keys, suspects, slices.DeleteFunc(parts, plainWords().MatchString),
 		[]string{to.RawQuery, to.EscapedPath(), to.Path})
 }

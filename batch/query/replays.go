@@ -11,7 +11,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 )
@@ -20,8 +19,8 @@ const endedSinceSQL = SelectReplaysSQL + `
 	where terminado_em >= $1 or estado in ('enfileirado', 'executando') order by criado_em, id`
 
 // EndedSince lists the replays that ended since an instant, and the unfinished ones.
-func (s *Reader) EndedSince(ctx context.Context, since time.Time) ([]record.Replay, error) {
-	return SelectReplays(ctx, roundtrip.Unprepared(s.pool), endedSinceSQL, since)
+func EndedSince(ctx context.Context, q db.Querier, since time.Time) ([]record.Replay, error) {
+	return SelectReplays(ctx, q, endedSinceSQL, since)
 }
 
 const finishedAppliesSQL = `

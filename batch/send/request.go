@@ -120,10 +120,11 @@ func (s *Sender) loadRequestContext(ctx context.Context, task *effectTask, mode 
 	for _, step := range steps {
 		keys = append(keys, step.keys...)
 	}
-	exchanges, err := s.Ledger.Exchanges(ctx, keys)
-	if err != nil {
+	question := &exchangeQuestion{keys: keys, needsHistory: needs.sentKey}
+	if err := s.readExchanges(ctx, question); err != nil {
 		return err
 	}
+	exchanges := question.exchanges
 
 	// A retry uses the context of the first attempt, even if the recipient's row is gone by now.
 	task.effect.Context = exchanges[ownKey].Context
@@ -136,11 +137,7 @@ func (s *Sender) loadRequestContext(ctx context.Context, task *effectTask, mode 
 		values[recipient.TenantMember] = task.tenant
 	}
 	if needs.sentKey {
-		histories, err := sentkey.Read(ctx, s.Pool, ownKey)
-		if err != nil {
-			return err
-		}
-		if sent := histories[ownKey].Next(); sent != "" {
+		if sent := question.histories[ownKey].Next(); sent != "" {
 			values[sentkey.Member] = sent
 		}
 		if step, _ := s.providerOfStep(task); step.IsInTestMode() {

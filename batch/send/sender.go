@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/ledger/group"
 )
 
 // Provider is the part of an external provider's client that a [Sender] uses.
@@ -61,6 +62,9 @@ type Sender struct {
 	keyHistories         keyHistoryCache
 
 	destinationNotes destinationNotes
+
+	openQuestions sync.Once
+	questions     *group.Collector[*exchangeQuestion]
 
 	// closures remembers why calls are not possible. It maps the name of a closed provider, or a [stoppedKind], to the
 	// latest [providerClosure].

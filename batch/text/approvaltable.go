@@ -2,9 +2,10 @@ package text
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/record"
@@ -49,14 +50,14 @@ func (p *Printer) rowLines(rows record.RowsToWrite, measure record.Measure) (tab
 	return table
 }
 
-var amountName = regexp.MustCompile(`(?i)` + ledger.AmountName)
+var amountName = lazy.Regexp(`(?i)` + ledger.AmountName)
 
 // amountLines returns a line for each amount and currency of a kind. If some members have the name of an amount, the
 // sums of the others are returned apart. A correction has only the members that it changes.
 func amountLines(effects record.EffectsToSend, measure record.Measure) (lines SumTable, others facts.Sums) {
 	shifts := shiftsOf(effects)
 	isAmount := func(shift memberShift) bool {
-		return amountName.MatchString(shift.Member) || money.NamesMinorUnits(shift.Member) ||
+		return amountName().MatchString(shift.Member) || money.NamesMinorUnits(shift.Member) ||
 			money.IsSameName(shift.Member, measure.Column)
 	}
 	showsAll := effects.IsCorrection || !slices.ContainsFunc(shifts, isAmount)

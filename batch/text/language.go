@@ -5,10 +5,11 @@ package text
 import (
 	"fmt"
 	"os"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
@@ -79,7 +80,7 @@ func (p *Printer) S(m bilingual.Text, args ...any) string {
 	return fmt.Sprintf(inflect(format, args), args...)
 }
 
-var verbOrForms = regexp.MustCompile(`%%|%(?:\[(\d+)\])?[-+#0-9.]*[a-z]|\{([^{}|%]*)\|([^{}|%]*)\}`)
+var verbOrForms = lazy.Regexp(`%%|%(?:\[(\d+)\])?[-+#0-9.]*[a-z]|\{([^{}|%]*)\|([^{}|%]*)\}`)
 
 // inflect chooses between the singulars and plurals of a format.
 func inflect(format string, args []any) string {
@@ -87,8 +88,8 @@ func inflect(format string, args []any) string {
 		return format
 	}
 	used := 0
-	return verbOrForms.ReplaceAllStringFunc(format, func(found string) string {
-		switch parts := verbOrForms.FindStringSubmatch(found); {
+	return verbOrForms().ReplaceAllStringFunc(format, func(found string) string {
+		switch parts := verbOrForms().FindStringSubmatch(found); {
 		case found[0] == '{' && used > 0 && used <= len(args) && fmt.Sprint(args[used-1]) == "1":
 			return parts[2]
 		case found[0] == '{':

@@ -3,8 +3,9 @@ package canonical
 import (
 	"bytes"
 	"encoding/json"
-	"regexp"
 	"slices"
+
+	"reprise.dev/reprise/schema/lazy"
 )
 
 // Equal reports whether two contents, canonical or read from jsonb, have the same value. Numbers compare by their exact
@@ -19,11 +20,11 @@ func Equal(a, b json.RawMessage) bool {
 	a, errA := JSON(a)
 	b, errB := JSON(b)
 	return errA == nil && errB == nil &&
-		bytes.Equal(scalar.ReplaceAllFunc(a, shortest), scalar.ReplaceAllFunc(b, shortest))
+		bytes.Equal(scalar().ReplaceAllFunc(a, shortest), scalar().ReplaceAllFunc(b, shortest))
 }
 
 // scalar matches a string or a number in the canonical form.
-var scalar = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|[0-9.]+`)
+var scalar = lazy.Regexp(`"(?:[^"\\]|\\.)*"|[0-9.]+`)
 
 // shortest drops the zeros at the end of a fraction. A string ends with a quote, and stays as it is.
 func shortest(token []byte) []byte {
@@ -65,7 +66,7 @@ func HasHash(canonical json.RawMessage, hash []byte) bool {
 	if bytes.Equal(Hash(canonical), hash) {
 		return true
 	}
-	numbers := slices.DeleteFunc(scalar.FindAllIndex(canonical, -1),
+	numbers := slices.DeleteFunc(scalar().FindAllIndex(canonical, -1),
 		func(at []int) bool { return canonical[at[0]] == '"' })
 	tries := 625 // all combinations of four numbers
 	var try func(head []byte, from int, numbers [][]int) bool

@@ -1,3 +1,6 @@
+-- The search for a repair's requests takes many effects at once.
+drop function ESQUEMA.reparo_parecido(text, text, jsonb, boolean);
+
 -- Copies from schema/functions, written by scripts/migration.
 set local check_function_bodies = off;
 

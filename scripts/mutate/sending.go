@@ -116,7 +116,7 @@ var sending = []mutant{
 		"reenvio = e.reenvio,",
 	},
 	{"reserve: recognises the own token", "reserve.go", "if row.ownedBy(q.r.token) {", "if false {"},
-	{"reserve: withdraws who stops waiting", "internal/group/group.go", "if c.Withdraw(r) {", "if false {"},
+	{"reserve: withdraws who stops waiting", "group/group.go", "if c.Withdraw(r) {", "if false {"},
 
 	{"call: within the sweep age", "do.go", "if end >= l.SweepAge || r.window", "if r.window"},
 	{"call: within the window", "do.go", "|| r.window > 0 && end > r.window {", "{"},

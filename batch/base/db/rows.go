@@ -42,3 +42,13 @@ func Pairs[K comparable, V any](ctx context.Context, q Querier, sql string, args
 	}
 	return pairs, rows.Err()
 }
+
+// Exec runs a statement whose rows do not matter.
+func Exec(ctx context.Context, q Querier, sql string, args ...any) error {
+	rows, err := q.Query(ctx, sql, args...)
+	if err != nil {
+		return err
+	}
+	rows.Close()
+	return rows.Err()
+}

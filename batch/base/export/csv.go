@@ -3,10 +3,11 @@ package export
 import (
 	"bufio"
 	"io"
-	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"reprise.dev/reprise/schema/lazy"
 )
 
 // CSV writes rows for spreadsheets. It quotes every text, so that a cell stays one cell with any separator (Excel uses
@@ -43,7 +44,7 @@ func (c *CSV) Text(cells ...string) {
 // Word appends texts to the row, without quotes where no spreadsheet could split them or read a formula.
 func (c *CSV) Word(cells ...string) {
 	for _, text := range cells {
-		if plainWord.MatchString(text) {
+		if plainWord().MatchString(text) {
 			c.cell(text)
 		} else {
 			c.Text(text)
@@ -51,7 +52,7 @@ func (c *CSV) Word(cells ...string) {
 	}
 }
 
-var plainWord = regexp.MustCompile(`^[\p{Latin}0-9][\p{Latin}0-9._:/#-]*$`)
+var plainWord = lazy.Regexp(`^[\p{Latin}0-9][\p{Latin}0-9._:/#-]*$`)
 
 // Number appends numbers, as written, to the row; "" is an empty cell.
 func (c *CSV) Number(cells ...string) {

@@ -1,9 +1,10 @@
 package money
 
 import (
-	"regexp"
 	"strings"
 	"unicode"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 
@@ -11,14 +12,14 @@ import (
 )
 
 var (
-	identifierName = regexp.MustCompile(`(?i:` + ledger.IdentifierName + `)|[a-z]I[dD]$`)
-	currencyName   = regexp.MustCompile(`(?i)^(\w+_)?(currency|curr|ccy|moeda)(_?(code|iso|id))?$`)
+	identifierName = lazy.Regexp(`(?i:` + ledger.IdentifierName + `)|[a-z]I[dD]$`)
+	currencyName   = lazy.Regexp(`(?i)^(\w+_)?(currency|curr|ccy|moeda)(_?(code|iso|id))?$`)
 	// camelCaseCurrencyName matches a name such as "feeCurrency".
-	camelCaseCurrencyName = regexp.MustCompile(`^[a-z]\w*(Currency|Ccy)(Code|Iso|Id)?$`)
+	camelCaseCurrencyName = lazy.Regexp(`^[a-z]\w*(Currency|Ccy)(Code|Iso|Id)?$`)
 )
 
 // NamesIdentifier reports whether a number with this name identifies something, so that its sum says nothing.
-func NamesIdentifier(name string) bool { return identifierName.MatchString(name) }
+func NamesIdentifier(name string) bool { return identifierName().MatchString(name) }
 
 // CurrencyOf returns which of some names has the currency of an amount: "fee_currency" for "fee", or else the first.
 // A plain "currency" goes before the currency of another amount.
@@ -45,7 +46,7 @@ func namesCurrency(name string) bool {
 	lowerName := strings.ToLower(name)
 	mayMatch := strings.Contains(lowerName, "curr") || strings.Contains(lowerName, "ccy") ||
 		strings.Contains(lowerName, "moeda")
-	return mayMatch && (currencyName.MatchString(name) || camelCaseCurrencyName.MatchString(name))
+	return mayMatch && (currencyName().MatchString(name) || camelCaseCurrencyName().MatchString(name))
 }
 
 // stemOf returns the first word of a name, such as "fee" of "fee_cents" and of "feeCents".
@@ -76,12 +77,12 @@ func CurrencyIn(content []byte, member string) (currency string) {
 }
 
 // smallUnitName matches the units that every currency has, unlike a symbol such as "R$".
-var smallUnitName = regexp.MustCompile(`(?i)cent|minor|pence`)
+var smallUnitName = lazy.Regexp(`(?i)cent|minor|pence`)
 
 // MayBeUnitOfMoney is false for a unit such as "kWh" or "points", whose sums have nothing to do with a currency.
 func MayBeUnitOfMoney(unit string) bool {
 	isWord := unit != "" && unicode.IsLower([]rune(unit)[0])
-	return !isWord || smallUnitName.MatchString(unit)
+	return !isWord || smallUnitName().MatchString(unit)
 }
 
 // UnknownCurrency stands for the currency of a missing row, if only the row could name it. Such amounts have no sum.

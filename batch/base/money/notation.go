@@ -2,10 +2,11 @@ package money
 
 import (
 	"math/big"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/message"
@@ -34,7 +35,7 @@ func NotationOf(name, unit, currency string, numbers ...string) Notation {
 		return Notation{Name: name, Unit: unit}
 	}
 	label, isMinor := withoutMinorUnit(name)
-	hasMinorUnit := smallUnitName.MatchString(unit)
+	hasMinorUnit := smallUnitName().MatchString(unit)
 	if currency == "" && !hasMinorUnit {
 		currency = unit
 	}
@@ -80,10 +81,10 @@ func Signed(number string) string {
 // Scaled returns a decimal number in the unit in which it is shown, exactly. Any other text stays as it is.
 func (n Notation) Scaled(number string) string { return ShiftLeft(number, n.Places) }
 
-var decimalNumber = regexp.MustCompile(`^-?[0-9]+(\.[0-9]+)?$`)
+var decimalNumber = lazy.Regexp(`^-?[0-9]+(\.[0-9]+)?$`)
 
 // IsDecimal reports whether a text is a number with nothing but digits, a minus and a decimal point.
-func IsDecimal(text string) bool { return decimalNumber.MatchString(text) }
+func IsDecimal(text string) bool { return decimalNumber().MatchString(text) }
 
 // ShiftLeft moves the point of a decimal number to the left. Any other text stays as it is.
 func ShiftLeft(number string, places int) string {
@@ -106,9 +107,9 @@ func Minus(number, taken string) string {
 
 var (
 	// minorWords matches the words of a name that say "minor units". "minor_version" has none.
-	minorWords = regexp.MustCompile(`(^|_)(in_|em_)?((cents?|centavos?|pence)(_|$)|minor(_units?(_|$)|_amount$|$))`)
+	minorWords = lazy.Regexp(`(^|_)(in_|em_)?((cents?|centavos?|pence)(_|$)|minor(_units?(_|$)|_amount$|$))`)
 	// otherScale matches the names in which "cent" stands for something else.
-	otherScale = regexp.MustCompile(`(^|_)(per|por|milli|micro)_cent`)
+	otherScale = lazy.Regexp(`(^|_)(per|por|milli|micro)_cent`)
 )
 
 // NamesMinorUnits reports whether a name says that its numbers count the minor units of their currency.
@@ -122,10 +123,10 @@ func NamesMinorUnits(name string) bool {
 func withoutMinorUnit(path string) (label string, isMinor bool) {
 	lastAt := strings.LastIndex(path, ".") + 1
 	words := wordsOf(path[lastAt:])
-	if !minorWords.MatchString(words) || otherScale.MatchString(words) {
+	if !minorWords().MatchString(words) || otherScale().MatchString(words) {
 		return path, false
 	}
-	rest := strings.Trim(minorWords.ReplaceAllString(words, "_"), "_")
+	rest := strings.Trim(minorWords().ReplaceAllString(words, "_"), "_")
 	return strings.TrimSuffix(path[:lastAt]+rest, "."), true
 }
 

@@ -3,15 +3,16 @@ package money
 import (
 	"cmp"
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 )
 
 // decimalText matches an amount that is sent as a text, so that it is not rounded.
-var decimalText = regexp.MustCompile(`^-?[0-9]+[.,][0-9]+$`)
+var decimalText = lazy.Regexp(`^-?[0-9]+[.,][0-9]+$`)
 
 // Sum is the exact total of one member in one currency. The currency is empty if the contents name none.
 type Sum struct {
@@ -58,7 +59,7 @@ func appendAmounts(amounts []Sum, path, currency string, value gjson.Result) []S
 }
 
 func isAmount(value gjson.Result) bool {
-	return value.Type == gjson.Number || (value.Type == gjson.String && decimalText.MatchString(value.Str))
+	return value.Type == gjson.Number || (value.Type == gjson.String && decimalText().MatchString(value.Str))
 }
 
 // objectMembers are the members of a JSON object, with their names as they are written.

@@ -1,6 +1,7 @@
 package roundtrip
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
@@ -74,7 +75,7 @@ type firstRow struct{ of *storedRows }
 
 func (f firstRow) Scan(targets ...any) error {
 	if !f.of.Next() {
-		return pgx.ErrNoRows
+		return cmp.Or(f.of.err, pgx.ErrNoRows)
 	}
 	return f.of.Scan(targets...)
 }

@@ -1,14 +1,15 @@
 package schedule
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 )
 
 // upToSeven matches a weekday 7, or a range that ends with it. It captures the range's first day, and the step.
-var upToSeven = regexp.MustCompile(`(?i)^(?:0*([0-7])-|(sun|mon|tue|wed|thu|fri|sat)-)?0*7(?:/(0*[1-9][0-9]{0,8}))?$`)
+var upToSeven = lazy.Regexp(`(?i)^(?:0*([0-7])-|(sun|mon|tue|wed|thu|fri|sat)-)?0*7(?:/(0*[1-9][0-9]{0,8}))?$`)
 
 var weekdayNames = []string{"sun", "mon", "tue", "wed", "thu", "fri", "sat"}
 
@@ -30,7 +31,7 @@ func withSundayAsZero(spec string) string {
 // weekdaysOf lists the days of an item that reaches 7. It leaves every other item to the parser, also a faulty one.
 func weekdaysOf(item string) (days []string) {
 	const sunday = 7
-	match := upToSeven.FindStringSubmatch(item)
+	match := upToSeven().FindStringSubmatch(item)
 	if match == nil {
 		return []string{item}
 	}

@@ -8,9 +8,10 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"sync"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -43,7 +44,7 @@ func (r Ref) IsReference() bool {
 }
 
 // misspelt matches near-misses of a reference: other spellings, other secret stores, shell variables.
-var misspelt = regexp.MustCompile(`(?i)^\s*(\$[a-z_{(]|%[a-z_]+%$|` +
+var misspelt = lazy.Regexp(`(?i)^\s*(\$[a-z_{(]|%[a-z_]+%$|` +
 	`(envs?|evn|environ(ment)?|var|files?|fiel|flie|path|credentials?|creds?|secrets?|vault|op|sops|ssm|keyring|keychain)\s*:)`)
 
 // Check refuses a text that looks like a misspelt reference: it would be used as the value itself. The error does not
@@ -61,7 +62,7 @@ func (r Ref) Check() error {
 			return nil
 		}
 	}
-	if misspelt.MatchString(string(r)) {
+	if misspelt().MatchString(string(r)) {
 		return bilingual.Errorf(
 			"it looks like a reference and is none: write env:NAME, file:PATH or credential:NAME",
 			"parece uma referência e não é: escreva env:NOME, file:CAMINHO ou credential:NOME",

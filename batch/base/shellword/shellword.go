@@ -3,17 +3,18 @@ package shellword
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/export"
 )
 
-var plain = regexp.MustCompile(`^[\pL\pN_.:][\pL\pN_.:-]*$`)
+var plain = lazy.Regexp(`^[\pL\pN_.:][\pL\pN_.:-]*$`)
 
 // Quote quotes a name, where needed.
 func Quote(name string) string {
-	if plain.MatchString(name) && !strings.ContainsFunc(name, export.Hidden) {
+	if plain().MatchString(name) && !strings.ContainsFunc(name, export.Hidden) {
 		return name
 	}
 	if !strings.ContainsFunc(name, export.Hidden) && !strings.Contains(name, "  ") {

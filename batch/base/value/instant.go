@@ -3,9 +3,10 @@ package value
 import (
 	"bytes"
 	"errors"
-	"regexp"
 	"strconv"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/schema/bilingual"
 
@@ -63,7 +64,7 @@ func (d Dates) Instant(text []byte, zone *time.Location) (Instant, *Fault) {
 			"%q começa com o dia ou com o mês; diga qual (--dates day-first ou month-first)",
 			Excerpt(text),
 		).Because(when.ErrOrder)}
-	case bareNumber.Match(text):
+	case bareNumber().Match(text):
 		return Instant{}, NumberForTime(text)
 	case errors.Is(err, when.ErrNoZone):
 		return Instant{}, Faultf(CodeNoZone, "%q %w (--zone)", "%q %w (--zone)", Excerpt(text), err)
@@ -72,13 +73,13 @@ func (d Dates) Instant(text []byte, zone *time.Location) (Instant, *Fault) {
 }
 
 var (
-	bareNumber = regexp.MustCompile(`^\d{5,}([.,]\d+)?$`)
-	serialDate = regexp.MustCompile(`^\d{5}([.,]\d+)?$`)
+	bareNumber = lazy.Regexp(`^\d{5,}([.,]\d+)?$`)
+	serialDate = lazy.Regexp(`^\d{5}([.,]\d+)?$`)
 )
 
 // NumberForTime says what a number in the place of a time may be, and how to have it read.
 func NumberForTime(text []byte) *Fault {
-	if serialDate.Match(text) {
+	if serialDate().Match(text) {
 		return Faultf(CodeTime,
 			"%q is not a time, but seems a spreadsheet's serial date: give that column a date format, and export again",
 			"%q não é uma data, mas parece o número de série de uma planilha: formate a coluna como data, e exporte de novo",

@@ -1,8 +1,9 @@
 package value
 
 import (
-	"regexp"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"golang.org/x/text/currency"
 )
@@ -70,11 +71,11 @@ func MinorUnits(amount string, digits int) (string, *Fault) {
 	return sign + units, nil
 }
 
-var withComma = regexp.MustCompile(`^-?([0-9]{1,3}(\.[0-9]{3})+|[0-9]+)(,[0-9]+)?$`)
+var withComma = lazy.Regexp(`^-?([0-9]{1,3}(\.[0-9]{3})+|[0-9]+)(,[0-9]+)?$`)
 
 // DecimalComma converts 1.599,00 to 1599.00. It refuses points that do not group thousands.
 func DecimalComma(text string) (string, *Fault) {
-	if !withComma.MatchString(text) {
+	if !withComma().MatchString(text) {
 		return "", Faultf(CodeNumber,
 			"%q is not a number with a decimal comma, like 1.599,00",
 			"%q não é um número com vírgula decimal, como 1.599,00",

@@ -7,9 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strconv"
 	"unicode/utf8"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -131,8 +132,8 @@ func indexNUL(quoted []byte) int {
 }
 
 var (
-	surrogate    = regexp.MustCompile(`^\\u[dD][89a-fA-F][[:xdigit:]]{2}`)
-	leadingQuote = regexp.MustCompile(`^"(\\.|[^"])*"`)
+	surrogate    = lazy.Regexp(`^\\u[dD][89a-fA-F][[:xdigit:]]{2}`)
+	leadingQuote = lazy.Regexp(`^"(\\.|[^"])*"`)
 )
 
 // syntaxFault words an error of the decoder in both languages. A line that ends too early has its fault behind its
@@ -147,10 +148,10 @@ func (s *Scanner) syntaxFault(err error) *Fault {
 	rest := s.line[at:]
 	if errors.Is(err, jsontext.ErrDuplicateName) {
 		return faultAt(at, CodeDuplicateKey,
-			"key %s is there twice", "a chave %s aparece duas vezes", Excerpt(leadingQuote.Find(rest)))
+			"key %s is there twice", "a chave %s aparece duas vezes", Excerpt(leadingQuote().Find(rest)))
 	}
 	isInString := bytes.IndexByte(s.line[min(int(s.decoder.InputOffset()), at):at], '"') >= 0
-	if half := surrogate.Find(rest); half != nil && isInString {
+	if half := surrogate().Find(rest); half != nil && isInString {
 		return faultAt(at, CodeSurrogate,
 			"%s is half of a character without the other half", "%s é metade de um caractere sem a outra metade",
 			string(half))

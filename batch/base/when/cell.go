@@ -3,13 +3,14 @@ package when
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 )
 
 var (
-	shortYear = regexp.MustCompile(`^(\d\d?[/.-]\d\d?[/.-]|\d\d?-\pL{3}-)(\d\d)([ ,T].*)?$`)
-	hourSign  = regexp.MustCompile(`([ T]\d\d?)h(\d\d)(?:m(?:in)?)?( |$)`)
+	shortYear = lazy.Regexp(`^(\d\d?[/.-]\d\d?[/.-]|\d\d?-\pL{3}-)(\d\d)([ ,T].*)?$`)
+	hourSign  = lazy.Regexp(`([ T]\d\d?)h(\d\d)(?:m(?:in)?)?( |$)`)
 )
 
 // ParseCell reads a time as [Parse] does, and also as spreadsheets shorten it: 14/10/26 12h30, 14-Oct-26. A year of two
@@ -19,8 +20,8 @@ func ParseCell(text []byte, order Order, zone *time.Location) (Time, error) {
 	if err == nil || len(text) > longest {
 		return t, err
 	}
-	long := hourSign.ReplaceAll(bytes.TrimSpace(text), []byte("$1:$2$3"))
-	if m := shortYear.FindSubmatch(long); m != nil {
+	long := hourSign().ReplaceAll(bytes.TrimSpace(text), []byte("$1:$2$3"))
+	if m := shortYear().FindSubmatch(long); m != nil {
 		century := "20"
 		if m[2][0] >= '7' {
 			century = "19"

@@ -2,10 +2,11 @@ package when
 
 import (
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -39,7 +40,7 @@ var units = []struct {
 
 var (
 	calendar = strings.Fields("mo mon mons month months mes mês meses y yr year years a ano anos")
-	term     = regexp.MustCompile(`^(\d+(?:\.\d+)?) *(\pL+|$) *`)
+	term     = lazy.Regexp(`^(\d+(?:\.\d+)?) *(\pL+|$) *`)
 )
 
 // Duration reads what time.ParseDuration does, and also days of 24 hours, weeks, and units as words: 7d, 1 h 30 min.
@@ -52,7 +53,7 @@ func Duration(text string) (time.Duration, error) {
 	text, negative := strings.CutPrefix(text, "-")
 	var sum time.Duration
 	for more := true; more; more = text != "" {
-		m := term.FindStringSubmatch(text)
+		m := term().FindStringSubmatch(text)
 		if m == nil {
 			return 0, ErrNoDuration
 		}

@@ -2,9 +2,10 @@ package when
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 )
 
 // longest exceeds every spelling of a time, in bytes.
@@ -17,15 +18,15 @@ const (
 )
 
 var (
-	yearLast  = regexp.MustCompile(`^(\d\d?)([/.-])(\d\d?)[/.-](\d{4})` + afterDate)
-	yearFirst = regexp.MustCompile(`^(\d{4})[/.-](\d\d?)[/.-](\d\d?)` + afterDate)
-	basic     = regexp.MustCompile(`^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d.*)$`)
-	weekday   = regexp.MustCompile(`^(?i:mon|tue|wed|thu|fri|sat|sun)[a-z]*,? `)
+	yearLast  = lazy.Regexp(`^(\d\d?)([/.-])(\d\d?)[/.-](\d{4})` + afterDate)
+	yearFirst = lazy.Regexp(`^(\d{4})[/.-](\d\d?)[/.-](\d\d?)` + afterDate)
+	basic     = lazy.Regexp(`^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d.*)$`)
+	weekday   = lazy.Regexp(`^(?i:mon|tue|wed|thu|fri|sat|sun)[a-z]*,? `)
 	// The clock stands before the year in PostgreSQL's own style and in the output of date(1).
-	clockInside = regexp.MustCompile(`^(\w+ \w+) (\d\d?:.+) (\d{4})( .+)?$`)
-	dayAndName  = regexp.MustCompile(`^(\d\d?)` + between + monthName + between + `(\d{4})` + afterDate)
-	nameAndDay  = regexp.MustCompile(`^` + monthName + ` (\d\d?),? (\d{4})` + afterDate)
-	yearless    = regexp.MustCompile(`^(\d\d?/\d\d?(/\d\d)?|\d\d? [A-Z][a-z]{2}|\d\d?:\d\d(:\d\d)?)( |$)`)
+	clockInside = lazy.Regexp(`^(\w+ \w+) (\d\d?:.+) (\d{4})( .+)?$`)
+	dayAndName  = lazy.Regexp(`^(\d\d?)` + between + monthName + between + `(\d{4})` + afterDate)
+	nameAndDay  = lazy.Regexp(`^` + monthName + ` (\d\d?),? (\d{4})` + afterDate)
+	yearless    = lazy.Regexp(`^(\d\d?/\d\d?(/\d\d)?|\d\d? [A-Z][a-z]{2}|\d\d?:\d\d(:\d\d)?)( |$)`)
 )
 
 // respell writes a time so that it begins like 2026-10-14.
@@ -34,27 +35,27 @@ func respell(raw []byte, order Order) ([]byte, error) {
 		return nil, errNoTime
 	}
 	text := strings.Join(strings.Fields(string(raw)), " ") // also the narrow space that ICU puts before PM
-	if m := yearLast.FindStringSubmatch(text); m != nil {
+	if m := yearLast().FindStringSubmatch(text); m != nil {
 		if order == Evident && m[2] == "." { // no locale puts the month first with dots
 			order = DayFirst
 		}
 		month, day, err := order.arrange(m[1], m[3])
 		return spell(m[4], month, day, m[5]), err
 	}
-	if m := yearFirst.FindStringSubmatch(text); m != nil {
+	if m := yearFirst().FindStringSubmatch(text); m != nil {
 		return spell(m[1], m[2], m[3], m[4]), nil
 	}
-	if m := basic.FindStringSubmatch(text); m != nil {
+	if m := basic().FindStringSubmatch(text); m != nil {
 		return spell(m[1], m[2], m[3], strings.Join(m[4:], ":")), nil
 	}
-	text = clockInside.ReplaceAllString(weekday.ReplaceAllString(text, ""), "$1 $3 $2$4")
-	if m := dayAndName.FindStringSubmatch(text); m != nil {
+	text = clockInside().ReplaceAllString(weekday().ReplaceAllString(text, ""), "$1 $3 $2$4")
+	if m := dayAndName().FindStringSubmatch(text); m != nil {
 		return spell(m[3], monthOf(m[2]), m[1], m[4]), nil
 	}
-	if m := nameAndDay.FindStringSubmatch(text); m != nil {
+	if m := nameAndDay().FindStringSubmatch(text); m != nil {
 		return spell(m[3], monthOf(m[1]), m[2], m[4]), nil
 	}
-	if yearless.MatchString(text) {
+	if yearless().MatchString(text) {
 		return nil, errNoYear
 	}
 	return nil, errNoTime

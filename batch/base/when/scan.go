@@ -1,8 +1,9 @@
 package when
 
 import (
-	"regexp"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 )
 
 // scanner reads digits and separators; after a failure its results are undefined.
@@ -94,9 +95,9 @@ func (s *scanner) meridiem(hour int) int {
 }
 
 var (
-	abbreviation = regexp.MustCompile(`^[A-Z][A-Za-z]{1,3}[A-Z]$`)
+	abbreviation = lazy.Regexp(`^[A-Z][A-Za-z]{1,3}[A-Z]$`)
 	// zoneName is what Go, Java, JavaScript and mail headers add to an offset.
-	zoneName = regexp.MustCompile(`^( [A-Z]{3,5}| [+-]\d\d(\d\d)?|\[[\w/+-]+\]| \([^()]+\))$`)
+	zoneName = lazy.Regexp(`^( [A-Z]{3,5}| [+-]\d\d(\d\d)?|\[[\w/+-]+\]| \([^()]+\))$`)
 )
 
 // zone reads the rest: nothing, Z, an offset, or an abbreviation.
@@ -114,10 +115,10 @@ func (s *scanner) zone(w *written) {
 		}
 	}
 	if w.hasOffset {
-		s.failed = s.failed || len(s.rest) > 0 && !zoneName.Match(s.rest)
+		s.failed = s.failed || len(s.rest) > 0 && !zoneName().Match(s.rest)
 		return
 	}
-	w.abbreviation, s.failed = string(s.rest), !abbreviation.Match(s.rest)
+	w.abbreviation, s.failed = string(s.rest), !abbreviation().Match(s.rest)
 }
 
 // offset reads hh, hhmm, hh:mm or hh:mm:ss, within PostgreSQL's limits.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/base/clock"
-	"reprise.dev/reprise/batch/base/roundtrip"
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/record/jobqueue"
 	"reprise.dev/reprise/batch/store/job"
 )
@@ -39,8 +39,8 @@ const pullBackSQL = `
 		+ (select count(*) from holds) + (select count(*) from leases)`
 
 // compareClocks reads the database's clock, which decides what is due, and logs a deviation of this host's clock.
-func (r *Runner) compareClocks(ctx context.Context) error {
-	ahead, err := r.clock.Read(ctx, roundtrip.Unprepared(r.pool))
+func (r *Runner) compareClocks(ctx context.Context, q db.Querier) error {
+	ahead, err := r.clock.Read(ctx, q)
 	if err != nil {
 		return err
 	}
@@ -52,13 +52,13 @@ func (r *Runner) compareClocks(ctx context.Context) error {
 	return nil
 }
 
-func (r *Runner) pullBack(ctx context.Context) error {
-	place, err := r.queueSchema(ctx)
+func (r *Runner) pullBack(ctx context.Context, q db.Querier) error {
+	place, err := r.queueSchemaBy(ctx, q)
 	if err != nil {
 		return err
 	}
 	var n int64
-	if err := roundtrip.Unprepared(r.pool).QueryRow(ctx, jobqueue.In(place, pullBackSQL)).Scan(&n); err != nil {
+	if err := q.QueryRow(ctx, jobqueue.In(place, pullBackSQL)).Scan(&n); err != nil {
 		return err
 	}
 	if n > 0 {

@@ -26,7 +26,7 @@ func (r *Runner) ShiftClock(by time.Duration) *atomic.Int64 {
 }
 
 // PullBack is the part of a heartbeat that deals with instants from the future.
-func (r *Runner) PullBack(ctx context.Context) error { return r.pullBack(ctx) }
+func (r *Runner) PullBack(ctx context.Context) error { return r.pullBack(ctx, r.pool) }
 
 // LookForWork is a runner's polling without notifications.
 func (r *Runner) LookForWork(ctx context.Context) (err error) {

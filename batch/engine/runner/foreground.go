@@ -20,9 +20,13 @@ import (
 // holdFor is how long a foreground process keeps its replay without a heartbeat.
 const holdFor = 15 * time.Second
 
+// progressEvery spares a small replay the reading of its progress after each of its jobs.
+const progressEvery = 200 * time.Millisecond
+
 const (
-	heldSQL = `select` + scheduledColumn + heldColumn + ` from reprocessamento r where id = $1`
-	holdSQL = `
+	isActiveSQL = `select estado in ('enfileirado', 'executando') from reprocessamento where id = $1`
+	heldSQL     = `select` + scheduledColumn + heldColumn + ` from reprocessamento r where id = $1`
+	holdSQL     = `
 		update reprocessamento
 		set condutor = $2, condutor_desde = clock_timestamp(), condutor_ate = clock_timestamp() + $3
 		where id = $1`
@@ -46,6 +50,7 @@ func (r *Runner) Replay(ctx context.Context, id string, watch func(record.Progre
 	}
 	var lost error
 	renewed := time.Now()
+	var watched time.Time
 	queues := map[string]river.QueueConfig{job.ReplayQueue(id): {
 		// Each stage of a small replay is shorter than the usual pause between two fetches.
 		MaxWorkers: r.engine.Options().Workers, FetchCooldown: river.FetchCooldownMin,
@@ -59,6 +64,10 @@ func (r *Runner) Replay(ctx context.Context, id string, watch func(record.Progre
 			end()
 			return
 		}
+		if time.Since(watched) < min(progressEvery, r.engine.Options().PollEvery/2) && r.isActive(ctx, id) {
+			return
+		}
+		watched = time.Now()
 		if err := r.replaceLostJobs(ctx, []string{id}); err != nil && ctx.Err() == nil {
 			r.log.Warn("look for lost jobs", "error", err)
 		}
@@ -88,6 +97,11 @@ func (r *Runner) Replay(ctx context.Context, id string, watch func(record.Progre
 		return held, err
 	}
 	return held, ctx.Err()
+}
+
+// isActive is false if the replay could not be read.
+func (r *Runner) isActive(ctx context.Context, id string) (is bool) {
+	return r.pool.QueryRow(ctx, isActiveSQL, id).Scan(&is) == nil && is
 }
 
 // hold reserves a replay for this process.

@@ -2,8 +2,8 @@ package runner
 
 import (
 	"context"
+	"errors"
 	"os"
-	"sync"
 	"time"
 
 	"github.com/coreos/go-systemd/v22/daemon"
@@ -34,20 +34,17 @@ const (
 )
 
 // appear sends heartbeats to the database and to systemd, re-queues the jobs of dead processes, and samples the
-// progress of replays. It continues until leave is called, also while the last calls end.
+// progress of replays. It returns after the first heartbeat, and continues until leave is called, also while the last
+// calls end.
 func (r *Runner) appear(ctx context.Context, role string) (leave func()) {
+	r.beat(ctx, role, true)
 	ctx, end := context.WithCancel(context.WithoutCancel(ctx))
 	done := make(chan struct{})
-	r.firstBeat.Add(1)
-	beaten := sync.OnceFunc(r.firstBeat.Done)
 	go func() {
 		defer close(done)
 		tick := time.NewTicker(5 * time.Second)
 		defer tick.Stop()
-		for isFirst := true; ; isFirst = false {
-			r.beat(ctx, role, isFirst)
-			beaten()
-			r.tellSystemd(daemon.SdNotifyWatchdog) // also without a database: a restart would not help
+		for {
 			select {
 			case <-ctx.Done():
 				ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Second)
@@ -55,39 +52,58 @@ func (r *Runner) appear(ctx context.Context, role string) (leave func()) {
 				_, _ = r.pool.Exec(ctx, signOffSQL, pgx.QueryExecModeExec, r.engine.Host())
 				return
 			case <-tick.C:
+				r.beat(ctx, role, false)
 			}
 		}
 	}()
 	return func() { end(); <-done }
 }
 
+// beat leaves out of the first heartbeat what a pass does itself, and what can wait five seconds.
 func (r *Runner) beat(ctx context.Context, role string, isFirst bool) {
+	defer r.tellSystemd(daemon.SdNotifyWatchdog) // It is told without a database too: a restart would not help.
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	err := r.signOn(ctx, r.pool, role)
-	if err == nil && role != liveRole { // a live consumer does not use the job queue, and needs no permission for it
-		if err = r.maintainJobs(ctx, isFirst); err == nil {
-			err = pace.Record(ctx, r.pool)
-		}
+	var err error
+	if !isFirst || !r.hasTakenPass {
+		err = r.signOn(ctx, r.pool, role)
 	}
-	if err == nil {
-		err = r.compareClocks(ctx)
-	}
-	if err == nil {
+	if err == nil && (!isFirst || role != passRole) {
 		err = r.engine.WatchClock(ctx)
 	}
 	if err == nil {
 		err = r.engine.WatchRestore(ctx)
 	}
+	// A live consumer does not use the job queue, and needs no permission for it.
+	usesJobs := role != liveRole
 	var known bool
-	if err == nil {
-		err = roundtrip.Unprepared(r.pool).QueryRow(ctx, `select efeito_continuidade_vista()`).Scan(&known)
+	var unsampled []string
+	var steps []roundtrip.Step
+	if usesJobs {
+		steps = append(steps,
+			func(q db.Querier) error { return r.pullBack(ctx, q) },
+			func(q db.Querier) error { return r.requeueLost(ctx, q) },
+			func(q db.Querier) (err error) {
+				unsampled, err = pace.Due(ctx, q)
+				return err
+			})
 	}
-	if err != nil && ctx.Err() == nil {
-		r.log.Warn("heartbeat", "error", err)
+	if err == nil {
+		err = roundtrip.Together(ctx, r.pool, append(steps,
+			func(q db.Querier) error { return q.QueryRow(ctx, `select efeito_continuidade_vista()`).Scan(&known) },
+			func(q db.Querier) error { return r.compareClocks(ctx, q) })...)
 	}
 	if said := r.interrupted.Swap(err == nil && !known); err == nil && !known && !said {
 		r.log.Error("nothing is sent", "because", message.Interrupted())
+	}
+	if err == nil && usesJobs && !isFirst {
+		err = errors.Join(r.tidyJobs(ctx, mostRemovedByHeartbeat), r.noticeMove(ctx))
+	}
+	if err == nil {
+		err = pace.Record(ctx, r.pool, unsampled)
+	}
+	if err != nil && ctx.Err() == nil {
+		r.log.Warn("heartbeat", "error", err)
 	}
 }
 

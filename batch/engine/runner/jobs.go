@@ -2,12 +2,12 @@ package runner
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/record/jobqueue"
 	"reprise.dev/reprise/batch/store/job"
@@ -53,10 +53,14 @@ var errQueueMoved = bilingual.New(`"reprise migrate" has moved the job queue: st
 
 // queueSchema returns the schema in which this process works its jobs.
 func (r *Runner) queueSchema(ctx context.Context) (string, error) {
+	return r.queueSchemaBy(ctx, roundtrip.Unprepared(r.pool))
+}
+
+func (r *Runner) queueSchemaBy(ctx context.Context, q db.Querier) (string, error) {
 	if known := r.queuePlace.Load(); known != nil {
 		return *known, nil
 	}
-	found, err := schema.FindQueue(ctx, roundtrip.Unprepared(r.pool))
+	found, err := schema.FindQueue(ctx, q)
 	if err == nil {
 		r.queuePlace.CompareAndSwap(nil, &found)
 	}
@@ -88,20 +92,15 @@ func (r *Runner) tidyJobs(ctx context.Context, mostRemoved int) error {
 	return nil
 }
 
-// maintainJobs is the part of a heartbeat that concerns the job queue. The first one of a process leaves out what a
-// pass does itself, and what can wait five seconds.
-func (r *Runner) maintainJobs(ctx context.Context, isFirst bool) error {
-	if err := r.pullBack(ctx); err != nil {
+func (r *Runner) requeueLost(ctx context.Context, q db.Querier) error {
+	place, err := r.queueSchemaBy(ctx, q)
+	if err != nil {
 		return err
 	}
-	err := r.execOnJobs(ctx, requeueLostSQL, pgx.StrictNamedArgs{
+	return db.Exec(ctx, q, jobqueue.In(place, requeueLostSQL), pgx.StrictNamedArgs{
 		"host": r.engine.Host(), "short_kinds": []string{job.SliceArgs{}.Kind(), job.ResendArgs{}.Kind()},
 		"short": r.shortJob().Seconds(), "long": max(longJob, r.shortJob()).Seconds(),
 	})
-	if err != nil || isFirst {
-		return err
-	}
-	return errors.Join(r.tidyJobs(ctx, mostRemovedByHeartbeat), r.noticeMove(ctx))
 }
 
 // shortJob is the time limit of a job that works one slice: the slice itself, and the grace for its calls in flight.

@@ -2,52 +2,81 @@ package runner
 
 import (
 	"context"
+	"encoding/json"
 
-	"github.com/jackc/pgx/v5/pgxpool"
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/riverqueue/river/riverdriver"
 	"github.com/riverqueue/river/riverdriver/riverpgxv5"
 )
 
-// driver is River's own, but receives only notifications of new jobs. PostgreSQL lets every role that may connect
-// notify any channel, and River's other channels pause queues, cancel jobs, and make a process give up its leadership.
+// driver is River's own, but receives only notifications of new jobs, and those from the runner's own connection for
+// listening. PostgreSQL lets every role that may connect notify any channel, and River's other channels pause queues,
+// cancel jobs, and make a process give up its leadership.
 type driver struct {
 	*riverpgxv5.Driver
-	listeners *pgxpool.Pool
-}
-
-func newDriver(pool, listeners *pgxpool.Pool) driver { return driver{riverpgxv5.New(pool), listeners} }
-
-// openListeners returns a pool for connections that only listen. A listener keeps its connection, and closes it at the
-// end. From the usual pool it would take the one that has prepared the most statements, for each replay of a repair.
-func openListeners(ctx context.Context, beside *pgxpool.Pool) (*pgxpool.Pool, error) {
-	config := beside.Config()
-	config.MinConns = 0
-	config.MinIdleConns = 0
-	config.AfterConnect = nil
-	config.PrepareConn = nil
-	return pgxpool.NewWithConfig(context.WithoutCancel(ctx), config)
+	news jobNews
 }
 
 // GetListener implements [riverdriver.Driver].
 func (d driver) GetListener(params *riverdriver.GetListenenerParams) riverdriver.Listener {
-	return jobListener{riverpgxv5.New(d.listeners).GetListener(params)}
+	return jobListener{d.Driver.GetListener(params), d.news}
 }
 
-type jobListener struct{ riverdriver.Listener }
+// newJobsTopic is the one on which a notification saves time, and says nothing that the tables do not.
+const newJobsTopic = "river_insert"
 
-// newJobs is the channel on which a notification saves time, and says nothing that the tables do not.
-const newJobs = "river_insert"
+// jobNews has the payloads of such notifications. River also polls, so those beyond mostUnreadNews are dropped.
+type jobNews chan string
 
-func (l jobListener) Listen(ctx context.Context, topic string) error {
-	if topic != newJobs {
-		return nil
+const mostUnreadNews = 64
+
+func (n jobNews) add(payload string) {
+	select {
+	case n <- payload:
+	default:
 	}
-	return l.Listener.Listen(ctx, topic)
 }
 
-func (l jobListener) Unlisten(ctx context.Context, topic string) error {
-	if topic != newJobs {
-		return nil
+// jobListener is a [riverdriver.Listener] without a connection.
+type jobListener struct {
+	riverdriver.Listener
+	news jobNews
+}
+
+func (jobListener) Connect(context.Context) error          { return nil }
+func (jobListener) Ping(context.Context) error             { return nil }
+func (jobListener) Listen(context.Context, string) error   { return nil }
+func (jobListener) Unlisten(context.Context, string) error { return nil }
+func (jobListener) Close(context.Context) error            { return nil }
+
+func (l jobListener) WaitForNotification(ctx context.Context) (*riverdriver.Notification, error) {
+	select {
+	case payload := <-l.news:
+		return &riverdriver.Notification{Topic: newJobsTopic, Payload: payload}, nil
+	case <-ctx.Done():
+		return nil, ctx.Err()
 	}
-	return l.Listener.Unlisten(ctx, topic)
+}
+
+// jobChannel passes the notifications of new jobs on to River.
+type jobChannel struct {
+	news jobNews
+	// queues are those with which River has started.
+	queues []string
+}
+
+// HandleNotification implements [pgxlisten.Handler].
+func (c jobChannel) HandleNotification(_ context.Context, said *pgconn.Notification, _ *pgx.Conn) error {
+	c.news.add(said.Payload)
+	return nil
+}
+
+// HandleBacklog implements [pgxlisten.BacklogHandler]. Jobs may have been inserted before the connection was there.
+func (c jobChannel) HandleBacklog(context.Context, string, *pgx.Conn) error {
+	for _, queue := range c.queues {
+		payload, _ := json.Marshal(map[string]string{"queue": queue}) // Strings always have a JSON form.
+		c.news.add(string(payload))
+	}
+	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/coreos/go-systemd/v22/daemon"
+	"github.com/jackc/pgxlisten"
 
 	"reprise.dev/reprise/batch/engine"
 	"reprise.dev/reprise/batch/message"
@@ -25,7 +26,7 @@ func (r *Runner) Live(ctx context.Context, handler replay.Handler, from *int64, 
 	wake := make(chan struct{}, 1)
 	var group sync.WaitGroup
 	listening, cancel := context.WithCancel(ctx)
-	group.Go(func() { r.listen(listening, r.pool, "evento_arquivado", wake) })
+	group.Go(func() { r.listen(listening, map[string]pgxlisten.Handler{"evento_arquivado": poke(wake)}) })
 	defer func() { cancel(); group.Wait() }()
 	defer r.appear(ctx, liveRole)()
 	r.tellSystemd(daemon.SdNotifyReady)

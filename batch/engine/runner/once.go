@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/jobqueue"
 	"reprise.dev/reprise/batch/send"
@@ -45,7 +46,7 @@ const (
 // TakePass reserves the database for the pass of this process; [Runner.Pass] follows. It returns [record.ErrHeld]
 // during another pass. Of two concurrent callers, one sees the other.
 func (r *Runner) TakePass(ctx context.Context) error {
-	return db.InTx(ctx, r.pool, func(tx pgx.Tx) error {
+	err := db.InTx(ctx, r.pool, func(tx pgx.Tx) error {
 		if _, err := tx.Exec(ctx, holdProcessesSQL); err != nil {
 			return err
 		}
@@ -66,6 +67,8 @@ func (r *Runner) TakePass(ctx context.Context) error {
 		}
 		return r.signOn(ctx, tx, passRole)
 	})
+	r.hasTakenPass = err == nil
+	return err
 }
 
 // nothingQueuedSQL counts a replay without jobs too, because a runner replaces lost jobs. $1: the common queues.
@@ -168,8 +171,8 @@ func (r *Runner) isWorkable(ctx context.Context, queues ...string) (yes bool, er
 	return r.askJobs(ctx, workableJobSQL, queues)
 }
 
-func (r *Runner) reportOnce(ctx context.Context, began time.Time, report *OnceReport) error {
-	all, err := r.store.EndedSince(ctx, began)
+func reportOnce(ctx context.Context, q db.Querier, began time.Time, report *OnceReport) error {
+	all, err := query.EndedSince(ctx, q, began)
 	if err != nil {
 		return fmt.Errorf("report: %w", err)
 	}

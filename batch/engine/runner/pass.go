@@ -8,11 +8,13 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/passes"
 	"reprise.dev/reprise/batch/record/timetable"
+	"reprise.dev/reprise/batch/store/recovery"
 	"reprise.dev/reprise/batch/store/slots"
 )
 
@@ -39,16 +41,23 @@ type pass struct {
 // that reviewers released, works the queue until everything left has to wait, and sends reports and pings. At ctx's
 // deadline it ends after the calls in flight. every is the longest time between two passes; 0: learn it from them.
 func (r *Runner) Pass(ctx context.Context, schedules []timetable.Schedule, every time.Duration) (OnceReport, error) {
-	began, err := r.store.Now(ctx)
+	var began time.Time
+	var last *passes.Pass
+	err := roundtrip.Together(ctx, r.pool,
+		func(q db.Querier) error { return q.QueryRow(ctx, `select clock_timestamp()`).Scan(&began) },
+		func(q db.Querier) (err error) {
+			last, err = passes.Last(ctx, q)
+			return err
+		},
+		func(q db.Querier) error {
+			_, err := r.queueSchemaBy(ctx, q)
+			return err
+		})
 	if err != nil {
 		return OnceReport{}, err
 	}
 	defer r.appear(ctx, passRole)()
 	defer context.AfterFunc(ctx, r.engine.Stop)()
-	last, err := passes.Last(ctx, roundtrip.Unprepared(r.pool))
-	if err != nil {
-		return OnceReport{}, err
-	}
 	if last != nil && last.Seen().Before(began) {
 		r.pinged = new(last.Seen())
 	}
@@ -128,10 +137,12 @@ func (p *pass) finish(ctx context.Context, failure error) error {
 	defer cancel()
 	p.pingEnded(ending)
 	p.pingAtEnd(ending)
-	known, _, unread := p.store.Continuity(ending)
-	p.result.Interrupted = unread == nil && !known
-	err := cmp.Or(unread, passes.End(ending, p.pool, p.engine.Host(), failure),
-		p.reportOnce(ending, p.record.Starts[0], &p.result))
+	known := true
+	err := roundtrip.Together(ending, p.pool,
+		func(q db.Querier) error { return q.QueryRow(ending, recovery.ContinuitySQL).Scan(&known, nil) },
+		func(q db.Querier) error { return passes.End(ending, q, p.engine.Host(), failure) },
+		func(q db.Querier) error { return reportOnce(ending, q, p.record.Starts[0], &p.result) })
+	p.result.Interrupted = !known
 	defer context.AfterFunc(ctx, func() { p.pings.Wait(); cancel() })() // a pass that has to stop waits less
 	p.pings.Flush(ending)
 	return err

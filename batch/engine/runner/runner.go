@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -15,6 +17,7 @@ import (
 	"github.com/riverqueue/river"
 
 	"reprise.dev/reprise/batch/base/clock"
+	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/engine"
 	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/judge/deploy"
@@ -50,12 +53,13 @@ type Runner struct {
 	aheadSaid   sync.Map          // last logged future slot, by schedule
 	othersSaid  sync.Map          // replays whose reason for leaving them to others was logged
 	firstSeen   sync.Map          // when a schedule was first seen, by name; used until its first slot is recorded
-	firstBeat   sync.WaitGroup    // done when the first heartbeat has ended
 	interrupted atomic.Bool       // the pending recovery was logged
 	outdated    atomic.Bool       // a newer program has migrated the database, which gives this one no jobs
 
 	queuePlace    atomic.Pointer[string] // the schema of the job queue; nil until it is needed
 	queueHasMoved atomic.Bool
+	// hasTakenPass says that the row of this process is written already.
+	hasTakenPass bool
 }
 
 // New returns a runner that uses an engine.
@@ -114,16 +118,12 @@ func (r *Runner) Daemon(ctx context.Context, schedules []timetable.Schedule) err
 func (r *Runner) work(
 	ctx context.Context, queues map[string]river.QueueConfig, look func(ctx context.Context, end func()),
 ) error {
-	err := r.compareClocks(ctx)
+	err := r.compareClocks(ctx, roundtrip.Unprepared(r.pool))
 	if err != nil {
 		return err
 	}
-	listeners, err := openListeners(ctx, r.pool)
-	if err != nil {
-		return err
-	}
-	defer listeners.Close()
-	if r.client, err = r.newClient(ctx, listeners, queues); err != nil {
+	newJobs := make(jobNews, mostUnreadNews)
+	if r.client, err = r.newClient(ctx, newJobs, queues); err != nil {
 		return err
 	}
 	if err := r.client.Start(context.WithoutCancel(ctx)); err != nil {
@@ -132,7 +132,7 @@ func (r *Runner) work(
 	r.tellSystemd(daemon.SdNotifyReady)
 	working, end := context.WithCancel(ctx)
 	defer end()
-	r.watch(working, listeners, func(ctx context.Context) {
+	r.watch(working, jobChannel{newJobs, slices.Collect(maps.Keys(queues))}, func(ctx context.Context) {
 		if r.outdated.Load() || r.queueHasMoved.Load() {
 			end()
 			return
@@ -152,10 +152,8 @@ func (r *Runner) work(
 }
 
 // endsAtFirstLook is [Runner.work] for a pass that finds nothing queued. It reports whether look has called end. To
-// start and stop the job engine would take three more connections, and longer than all the rest of such a pass.
+// start and stop the job engine would take two more connections, and longer than all the rest of such a pass.
 func (r *Runner) endsAtFirstLook(ctx context.Context, look func(ctx context.Context, end func())) (ended bool) {
-	// The end of the pass would cancel the heartbeat, which also mends the queue and notes the ledger's continuity.
-	r.firstBeat.Wait()
 	if r.outdated.Load() {
 		return false
 	}

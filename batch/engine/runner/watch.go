@@ -7,7 +7,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
-	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgxlisten"
 	"github.com/riverqueue/river"
 
@@ -19,10 +18,13 @@ const lookFor = 30 * time.Second
 
 // watch calls changed after each change of a replay, after jobs of this process have ended, and at the poll interval,
 // until ctx ends. A lost notification (or a pooler in between) only costs latency.
-func (r *Runner) watch(ctx context.Context, listeners *pgxpool.Pool, changed func(context.Context)) {
+func (r *Runner) watch(ctx context.Context, newJobs jobChannel, changed func(context.Context)) {
 	wake := make(chan struct{}, 1)
 	var listener sync.WaitGroup
-	listener.Go(func() { r.listen(ctx, listeners, "reprocessamento", wake) })
+	channels := map[string]pgxlisten.Handler{
+		"reprocessamento": poke(wake), *r.queuePlace.Load() + "." + newJobsTopic: newJobs,
+	}
+	listener.Go(func() { r.listen(ctx, channels) })
 	defer listener.Wait()
 	// River records the end of a replay's last job after the replay's notification, and only then is a pass idle.
 	completed, unsubscribe := r.client.Subscribe(river.EventKindJobCompleted)
@@ -72,24 +74,30 @@ func (p poke) HandleBacklog(context.Context, string, *pgx.Conn) error {
 	return nil
 }
 
-// listen receives notifications of a channel until ctx ends, and reconnects after a failure. Behind a pooler it returns
-// at once: the LISTEN would stay on a connection that others use.
-func (r *Runner) listen(ctx context.Context, from *pgxpool.Pool, channel string, wake chan<- struct{}) {
+// listen receives the notifications of some channels until ctx ends, and reconnects after a failure. Behind a pooler it
+// returns at once: the LISTEN would stay on a connection that others use.
+func (r *Runner) listen(ctx context.Context, channels map[string]pgxlisten.Handler) {
 	if schema.BehindPooler(r.pool) {
 		return
 	}
+	config := r.pool.Config()
 	listener := &pgxlisten.Listener{
-		// The listener closes the connection: returned to the pool, it would keep its LISTEN.
+		// The listener keeps its connection and closes it. From the pool it would take the one that has prepared the
+		// most statements, for each replay of a repair.
 		Connect: func(ctx context.Context) (*pgx.Conn, error) {
-			pooled, err := from.Acquire(ctx)
-			if err != nil {
-				return nil, err
+			own := config.ConnConfig.Copy()
+			if config.BeforeConnect != nil {
+				if err := config.BeforeConnect(ctx, own); err != nil {
+					return nil, err
+				}
 			}
-			return pooled.Hijack(), nil
+			return pgx.ConnectConfig(ctx, own)
 		},
-		LogError:       func(_ context.Context, err error) { r.log.Debug("listen", "channel", channel, "error", err) },
+		LogError:       func(_ context.Context, err error) { r.log.Debug("listen", "error", err) },
 		ReconnectDelay: 5 * time.Second,
 	}
-	listener.Handle(channel, poke(wake))
+	for channel, handler := range channels {
+		listener.Handle(channel, handler)
+	}
 	_ = listener.Listen(ctx) // ends with ctx
 }

@@ -9,15 +9,15 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/riverqueue/river"
+	"github.com/riverqueue/river/riverdriver/riverpgxv5"
 
 	"reprise.dev/reprise/batch/store/job"
 	"reprise.dev/reprise/schema"
 )
 
 // newClient returns River's client for this process. Queues of replays are added and removed at run time.
-func (r *Runner) newClient(ctx context.Context, listeners *pgxpool.Pool, queues map[string]river.QueueConfig,
+func (r *Runner) newClient(ctx context.Context, newJobs jobNews, queues map[string]river.QueueConfig,
 ) (*river.Client[pgx.Tx], error) {
 	place, err := r.queueSchema(ctx)
 	if err != nil {
@@ -32,7 +32,7 @@ func (r *Runner) newClient(ctx context.Context, listeners *pgxpool.Pool, queues 
 	river.AddWorker(workers, &worker[job.ResendArgs]{runner: r, work: r.resend})
 	river.AddWorker(workers, &worker[job.LookUpArgs]{runner: r, work: r.lookUp, timeout: longJob})
 	river.AddWorker(workers, &worker[job.ReportArgs]{runner: r, work: r.report, timeout: longJob, retry: reportAgain})
-	client, err := river.NewClient(newDriver(r.pool, listeners), &river.Config{
+	client, err := river.NewClient(driver{riverpgxv5.New(r.pool), newJobs}, &river.Config{
 		// jobqueue.IsAlive reads the host, and the trigger reprise_tarefa_tomada the version.
 		ID:     fmt.Sprintf("%.80s-%08x-v%d", r.engine.Host(), rand.Uint32(), schema.Version()),
 		Schema: place, Workers: workers, Queues: queues, Logger: warningsOnly(r.log),

@@ -2,7 +2,8 @@ package decode
 
 import (
 	"bytes"
-	"regexp"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 
@@ -10,7 +11,7 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-var exponent = regexp.MustCompile(`^\d([.,]\d+)?[Ee]\+\d+$`)
+var exponent = lazy.Regexp(`^\d([.,]\d+)?[Ee]\+\d+$`)
 
 // checkCells finds what spreadsheets do to names.
 func (d *Decoder) checkCells(r *Row) *value.Fault {
@@ -26,7 +27,7 @@ func (d *Decoder) checkCells(r *Row) *value.Fault {
 }
 
 func rounded(name []byte) *value.Fault {
-	if bytes.IndexByte(name, '+') <= 0 || !exponent.Match(name) {
+	if bytes.IndexByte(name, '+') <= 0 || !exponent().Match(name) {
 		return nil
 	}
 	return value.Faultf(value.CodeNumber,

@@ -3,8 +3,9 @@ package decode
 import (
 	"bytes"
 	"cmp"
-	"regexp"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/base/when"
@@ -43,13 +44,13 @@ func (d *Decoder) instant(text []byte) (value.Instant, *value.Fault) {
 	return at, f
 }
 
-var dottedDate = regexp.MustCompile(`^\d\d?\.\d\d?\.\d\d`)
+var dottedDate = lazy.Regexp(`^\d\d?\.\d\d?\.\d\d`)
 
 // orderFor takes a date with dots in a provider's list to begin with the day, unless a person or the file says otherwise.
 // No country writes it the other way. If a file does so all the same, its first such date stops the reading.
 func (d *Decoder) orderFor(text []byte) value.Dates {
 	f := d.file
-	if d.Dates != "" || f == nil || !f.source.IsProviderList || f.dates.isScout || !dottedDate.Match(text) {
+	if d.Dates != "" || f == nil || !f.source.IsProviderList || f.dates.isScout || !dottedDate().Match(text) {
 		return d.Dates
 	}
 	if _, fault := value.DayFirst.Instant(text, time.UTC); fault != nil && f.stop == nil {

@@ -2,13 +2,14 @@ package decode
 
 import (
 	"bytes"
-	"regexp"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/value"
 )
 
 // doubledEscape is an escape of JSON, or of bytes in it, that was escaped once more.
-var doubledEscape = regexp.MustCompile(`^(\\\\)+([bfnrt/]|u[0-9a-fA-F]{4})|^(\\\\){2}x`)
+var doubledEscape = lazy.Regexp(`^(\\\\)+([bfnrt/]|u[0-9a-fA-F]{4})|^(\\\\){2}x`)
 
 // doubled finds JSON whose backslashes COPY doubled in its text format: \n became \\n, which is valid JSON and another
 // text. A single backslash shows that a file was not written so.
@@ -23,7 +24,7 @@ func (d *Decoder) doubled(line []byte, wrong *value.Fault) *value.Fault {
 			i++
 		}
 		d.single = (i-from)%2 == 1
-		found = found || doubledEscape.Match(line[from:])
+		found = found || doubledEscape().Match(line[from:])
 	}
 	if d.single || !found && (wrong == nil || wrong.Code != value.CodeBadJSON || !bytes.Contains(line, []byte(`\\"`)) ||
 		d.inner.Scan(bytes.ReplaceAll(line, []byte(`\\`), []byte(`\`))) != nil) {

@@ -3,9 +3,10 @@ package formats
 import (
 	"cmp"
 	"encoding/binary"
-	"regexp"
 	"strconv"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 
@@ -79,7 +80,7 @@ func commitPlace(c *decode.Document, r *decode.Row, committed, lsn int64) {
 	c.D.Memory[stream] = string(kept)
 }
 
-var binaryLog = regexp.MustCompile(`\.([0-9]{1,7})$`)
+var binaryLog = lazy.Regexp(`\.([0-9]{1,7})$`)
 
 const (
 	maxLogFile = 1 << 38 // exceeds the size of a MySQL log file
@@ -89,7 +90,7 @@ const (
 
 // binlogPlace places a change of MySQL, whose log is in the order of commits.
 func binlogPlace(c *decode.Document, r *decode.Row, source gjson.Result) {
-	file := binaryLog.FindStringSubmatch(source.Get("file").Str)
+	file := binaryLog().FindStringSubmatch(source.Get("file").Str)
 	at := c.Count(value.CodePosition, 0, "source.pos")
 	if file == nil || at >= maxLogFile {
 		c.Fail(value.CodeMissing, "source.file and source.pos name no place in a binary log",

@@ -5,8 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 
@@ -43,7 +44,7 @@ func findShape(s *input.Source, list string, columns []string) error {
 	switch {
 	case len(text) == 0:
 		return nil
-	case text[0] == '[' && !bracketed.Match(text):
+	case text[0] == '[' && !bracketed().Match(text):
 		s.Values = &input.Values{Source: s}
 		return nil
 	case text[0] != '{' && (len(columns) > 0 || input.IsTable(text)):
@@ -118,7 +119,7 @@ func listIn(s *input.Source, text []byte) string {
 }
 
 // bracketed is a header such as [id],[type].
-var bracketed = regexp.MustCompile(`^\[\pL[^]"{\n]*\][,;\t|]`)
+var bracketed = lazy.Regexp(`^\[\pL[^]"{\n]*\][,;\t|]`)
 
 // archiveRow recognises a row of the archive's own table, which needs no header.
 func archiveRow(fields [][]byte) []string {

@@ -4,9 +4,10 @@ import (
 	"cmp"
 	"encoding/base64"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 
@@ -192,13 +193,13 @@ func openKcat(d *decode.Decoder, doc gjson.Result) []decode.Part {
 }
 
 // partitionFile matches connectors' file names: topic, partition and first offset.
-var partitionFile = regexp.MustCompile(`^(.+)[-+_]([0-9]+)[-+_][0-9]+(\.|$)`)
+var partitionFile = lazy.Regexp(`^(.+)[-+_]([0-9]+)[-+_][0-9]+(\.|$)`)
 
 // openConnect unwraps a line of a Kafka Connect sink with keys and offsets. If the line lacks topic and partition, they
 // come from the file's name.
 func openConnect(d *decode.Decoder, doc gjson.Result) []decode.Part {
 	topic, partition := doc.Get("topic").Str, doc.Get("partition").Raw
-	if name := partitionFile.FindStringSubmatch(d.File); topic == "" && name != nil {
+	if name := partitionFile().FindStringSubmatch(d.File); topic == "" && name != nil {
 		topic, partition = name[1], strings.TrimLeft(name[2][:len(name[2])-1], "0")+name[2][len(name[2])-1:]
 	}
 	m := &decode.Message{

@@ -2,8 +2,9 @@ package input
 
 import (
 	"bytes"
-	"regexp"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -31,13 +32,13 @@ var saveSheet = bilingual.Text{
 
 var (
 	// script recognises SQL by its first statement, after comments. A header may begin with one of these words too.
-	script = regexp.MustCompile(`(?is)^(\s*(--[^\n]*\n|/\*.*?\*/;?))*\s*` +
+	script = lazy.Regexp(`(?is)^(\s*(--[^\n]*\n|/\*.*?\*/;?))*\s*` +
 		`(insert into|(create|drop|alter) (table|schema|database|type|extension)|set \w+(\.\w+)?( to |\s*=)|begin;|` +
 		`start transaction|lock tables|use \S+;|copy [^\n]+ from stdin|select [^\n]+\()`)
 	// printed recognises a table as clients of databases show it to people.
-	printed = regexp.MustCompile(`^([^\n]*\n-[-+]+|\+-[-+]+)\r?\n`)
+	printed = lazy.Regexp(`^([^\n]*\n-[-+]+|\+-[-+]+)\r?\n`)
 	// binaryStart recognises a control character among the first bytes. PDF and tar files begin like a text.
-	binaryStart = regexp.MustCompile(`(?s)^(.{0,15}[\x00-\x08\x0e-\x1f]|%PDF|.{0,257}\x00ustar)`)
+	binaryStart = lazy.Regexp(`(?s)^(.{0,15}[\x00-\x08\x0e-\x1f]|%PDF|.{0,257}\x00ustar)`)
 )
 
 // whatIs returns the error for a binary file or another kind of text; nil if it may hold events. It names only the
@@ -48,7 +49,7 @@ func whatIs(head []byte) error {
 		return &ForeignError{
 			bilingual.Text{"an old Excel or Word file", "um arquivo antigo do Excel ou do Word"}, saveSheet,
 		}
-	case binaryStart.Match(head):
+	case binaryStart().Match(head):
 		return &ForeignError{bilingual.Text{"no text in UTF-8", "algo que não é texto em UTF-8"}, bilingual.Text{
 			"Reprise reads JSON, tables such as CSV, and Avro, also in gz, zst, bz2 or (except from a pipe) zip; " +
 				"for UTF-16 without a byte order mark, give --encoding utf-16le or --encoding utf-16be",
@@ -63,12 +64,12 @@ func whatIs(head []byte) error {
 			},
 			bilingual.Text{"look into it, and export again", "abra-o para ver, e exporte de novo"},
 		}
-	case printed.Match(head):
+	case printed().Match(head):
 		return &ForeignError{
 			bilingual.Text{"a table as psql shows it", "uma tabela como o psql a mostra"},
 			run(`psql --csv -c "select * from TABLE" > events.csv`),
 		}
-	case script.Match(head[:min(len(head), 16<<10)]):
+	case script().Match(head[:min(len(head), 16<<10)]):
 		return &ForeignError{bilingual.Text{"a script in SQL", "um script em SQL"}, bilingual.Text{
 			"restore it, and export the table of events: " + exportTable,
 			"restaure-o, e exporte a tabela de eventos: " + exportTable,

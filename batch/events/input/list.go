@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 
+	"reprise.dev/reprise/schema/lazy"
+
 	"reprise.dev/reprise/batch/base/value"
 )
 
@@ -38,9 +40,9 @@ func (t *Table) nextOfList() ([][]byte, Line, *value.Fault, error) {
 }
 
 var (
-	textFormula = regexp.MustCompile(`^="([^"]*)"$`)
+	textFormula = lazy.Regexp(`^="([^"]*)"$`)
 	// markedID leaves their apostrophes to a quotation, and to a name such as 't Hart.
-	markedID = regexp.MustCompile(`^'([^'\s]*[\d_@][^'\s]*)$`)
+	markedID = lazy.Regexp(`^'([^'\s]*[\d_@][^'\s]*)$`)
 )
 
 // unmarked removes the marks with which people keep a spreadsheet from taking an id for a number: ="007" and '007.
@@ -53,7 +55,7 @@ func (c *Records) unmarked(fields [][]byte) [][]byte {
 		if len(field) == 0 || (field[0] != '=' && field[0] != '\'') {
 			continue
 		}
-		for _, mark := range []*regexp.Regexp{textFormula, markedID} {
+		for _, mark := range []*regexp.Regexp{textFormula(), markedID()} {
 			if found := mark.FindSubmatch(field); found != nil {
 				fields[i] = found[1]
 			}

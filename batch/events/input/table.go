@@ -5,7 +5,8 @@ import (
 	"cmp"
 	"errors"
 	"io"
-	"regexp"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/schema/bilingual"
@@ -51,7 +52,7 @@ func (s *Source) AsTable(names []string, isRow func([][]byte) []string) (*Table,
 	t.Comma = cmp.Or(t.Comma, separatorOf(line))
 	// PostgreSQL's text format has no quotes.
 	second, _, _ := bytes.Cut(rest, []byte("\n"))
-	t.Escapes = t.Comma == '\t' && !quotes(line) && !quotes(second) && !quotedCell.Match(head)
+	t.Escapes = t.Comma == '\t' && !quotes(line) && !quotes(second) && !quotedCell().Match(head)
 	t.TellsNull = !quotes(line) && !t.Escapes
 	t.Spaced = bytes.Count(line, []byte{t.Comma}) == bytes.Count(line, []byte{t.Comma, ' '})
 	fields, l, fault, err := t.Record()
@@ -82,7 +83,7 @@ func (s *Source) AsTable(names []string, isRow func([][]byte) []string) (*Table,
 
 // quotedCell is a cell as spreadsheets quote it between tabs: with a doubled quote, or
 // with a comma in a line of Windows.
-var quotedCell = regexp.MustCompile(`\t"[^"\t\n\\]*(""|,[^"\t\n\\]*"(\t[^\n]*)?\r\n)`)
+var quotedCell = lazy.Regexp(`\t"[^"\t\n\\]*(""|,[^"\t\n\\]*"(\t[^\n]*)?\r\n)`)
 
 // quotes reports whether a line has quoted fields with properly doubled quotes.
 func quotes(line []byte) bool {

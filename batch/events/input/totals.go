@@ -3,9 +3,10 @@ package input
 import (
 	"bytes"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/money"
 
@@ -31,13 +32,13 @@ type columnSum struct {
 
 var (
 	// totalsLabel may quote a number, as "Total (35 refunds)" does.
-	totalsLabel = regexp.MustCompile(`^(?i:grand |sub-?|valor )?(?i:totals?|totais|totale|sum|soma|summe|gesamt\pL*)` +
+	totalsLabel = lazy.Regexp(`^(?i:grand |sub-?|valor )?(?i:totals?|totais|totale|sum|soma|summe|gesamt\pL*)` +
 		`(?:[ :(][\pL\p{Sc} :(]*(\d[\d.,]*)?[\pL\p{Sc} ):]*)?$`)
-	currencyCode = regexp.MustCompile(`^([A-Z]{3}|[a-z]{3})$`)
+	currencyCode = lazy.Regexp(`^([A-Z]{3}|[a-z]{3})$`)
 	// remark matches a line such as "(12 rows)" or "Report generated on 8 January". The first cell of a line that was cut
 	// off has fewer words.
-	remark     = regexp.MustCompile(`^\(\d+ \pL+\)$|^\W*\pL+:? \pL+:? \S+`)
-	amountName = regexp.MustCompile(`(?i)` + ledger.AmountName)
+	remark     = lazy.Regexp(`^\(\d+ \pL+\)$|^\W*\pL+:? \pL+:? \S+`)
+	amountName = lazy.Regexp(`(?i)` + ledger.AmountName)
 )
 
 // longestTotal is the length in bytes beyond which a cell is neither a label nor a sum.
@@ -52,7 +53,7 @@ func (t *totals) add(fields [][]byte) {
 		if written, _ := money.Read(string(field)); written.Digits != 0 {
 			column.sum += written.Value()
 			column.summands++
-		} else if mayBeLabel(field) && totalsLabel.Match(field) {
+		} else if mayBeLabel(field) && totalsLabel().Match(field) {
 			column.hasLabel = true
 		}
 	}
@@ -67,7 +68,7 @@ func mayBeLabel(cell []byte) bool {
 // after a row that calls itself one, amounts beside a currency are enough.
 func (t *totals) areIn(read tableRecord, names []string, followsFooter bool) bool {
 	if filled := trimmed(read.fields, 0); len(names) > 1 && len(filled) == 1 &&
-		remark.Match(bytes.TrimSpace(filled[0])) {
+		remark().Match(bytes.TrimSpace(filled[0])) {
 		return true
 	}
 	isCutOff := read.line.Unfinished && len(read.fields) < len(names)
@@ -80,9 +81,9 @@ func (t *totals) areIn(read tableRecord, names []string, followsFooter bool) boo
 		field = bytes.TrimSpace(field)
 		number, isNumber := money.Read(string(field))
 		switch column := t.columns[i]; {
-		case len(field) == 0, currencyCode.Match(field):
+		case len(field) == 0, currencyCode().Match(field):
 		case isNumber:
-			isAmount := number.Decimals == 2 || amountName.MatchString(names[i])
+			isAmount := number.Decimals == 2 || amountName().MatchString(names[i])
 			isSum := column.summands > 1 && math.Abs(column.sum-number.Value()) < 0.005
 			if !isAmount && !isSum && number.Value() != float64(t.lines) {
 				return false // It may be an id.
@@ -100,7 +101,7 @@ func (t *totals) areIn(read tableRecord, names []string, followsFooter bool) boo
 }
 
 func (t *totals) isLabel(cell []byte) bool {
-	found := totalsLabel.FindSubmatch(cell)
+	found := totalsLabel().FindSubmatch(cell)
 	if found == nil {
 		return false
 	}

@@ -2,8 +2,9 @@ package mapping
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/value"
 )
@@ -12,11 +13,11 @@ const symbol = `[A-Z]{3}|R\$|US\$|[$€£¥]`
 
 var (
 	// A sign, a currency before or behind, and digits with whatever groups them.
-	written      = regexp.MustCompile(`^([-+]?) *(` + symbol + `)? *(-?)(\d(?:[\d.,' ]*\d)?) *(` + symbol + `)?$`)
-	spaced       = regexp.MustCompile(`^[1-9]\d{0,2}([ ']\d{3})+([.,]\d+)?$`)
-	bareFraction = regexp.MustCompile(`^[.,]\d+[^.,]*$`)
+	written      = lazy.Regexp(`^([-+]?) *(` + symbol + `)? *(-?)(\d(?:[\d.,' ]*\d)?) *(` + symbol + `)?$`)
+	spaced       = lazy.Regexp(`^[1-9]\d{0,2}([ ']\d{3})+([.,]\d+)?$`)
+	bareFraction = lazy.Regexp(`^[.,]\d+[^.,]*$`)
 	// 1,599 alone may have a decimal comma.
-	grouped = regexp.MustCompile(`^[1-9]\d{0,2}((,\d{3})+\.\d+|(,\d{3}){2,})$`)
+	grouped = lazy.Regexp(`^[1-9]\d{0,2}((,\d{3})+\.\d+|(,\d{3}){2,})$`)
 
 	typography = strings.NewReplacer("\u00a0", " ", "\u202f", " ", "\u2009", " ", "−", "-", "’", "'")
 	ungrouped  = strings.NewReplacer(" ", "", "'", "")
@@ -32,7 +33,7 @@ var (
 // symbol or code. Which sign is the decimal one is never guessed.
 func amount(cell string, decimalComma bool) (number, unit string, wrong *value.Fault) {
 	sign, number := "", cell
-	if at := strings.IndexAny(cell, "0123456789.,"); at >= 0 && bareFraction.MatchString(cell[at:]) {
+	if at := strings.IndexAny(cell, "0123456789.,"); at >= 0 && bareFraction().MatchString(cell[at:]) {
 		number = cell[:at] + "0" + cell[at:]
 	}
 	if strings.Trim(cell, "0123456789.,") != "" {
@@ -40,12 +41,12 @@ func amount(cell string, decimalComma bool) (number, unit string, wrong *value.F
 		if strings.HasPrefix(number, "(") && strings.HasSuffix(number, ")") { // as accountants write a debit
 			number = "-" + number[1:len(number)-1]
 		}
-		m := written.FindStringSubmatch(number)
+		m := written().FindStringSubmatch(number)
 		if m == nil || m[1] != "" && m[3] != "" || m[2] != "" && m[5] != "" {
 			return "", "", value.Faultf(value.CodeNumber, "%q is not a number", "%q não é um número", value.Excerpt(cell))
 		}
 		sign, number, unit = strings.TrimPrefix(m[1], "+")+m[3], m[4], m[2]+m[5]
-		if spaced.MatchString(number) {
+		if spaced().MatchString(number) {
 			number = ungrouped.Replace(number)
 		}
 	}
@@ -55,7 +56,7 @@ func amount(cell string, decimalComma bool) (number, unit string, wrong *value.F
 			return "", "", wrong
 		}
 	case !strings.Contains(number, ","):
-	case grouped.MatchString(number):
+	case grouped().MatchString(number):
 		number = strings.ReplaceAll(number, ",", "")
 	default:
 		return "", "", value.Faultf(value.CodeNumber,

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"sync"
 
+	"reprise.dev/reprise/schema/lazy"
+
 	"reprise.dev/reprise/batch/base/heading"
 )
 
@@ -53,14 +55,14 @@ var names = sync.OnceValue(func() map[string][]*regexp.Regexp {
 
 var (
 	// reference matches any name of an id, which may be the key; ofRequest those that are not.
-	reference = regexp.MustCompile(`(^|_)(id|uuid)$|[a-z0-9]I[Dd]$|^id_|(order|pedido)id$`)
+	reference = lazy.Regexp(`(^|_)(id|uuid)$|[a-z0-9]I[Dd]$|^id_|(order|pedido)id$`)
 	ofRequest = pattern("(id)?(EVENT|correlation|correlacao|causation|trace|span|tenant|transaction|transacao|tx|request" +
 		"|session|batch|lock|worker|global|seq)(id|uuid)?")
 	// category matches what says of which kind a key is, and owner whose it is.
 	category = pattern("THING(type|tipo|kind|name)|tipo(d[oae])?THING|category|categoria")
 	owner    = pattern("tenant(id)?|partition")
 	// bookkeeping matches the columns in which a relay notes its work, and others that are never an event's own.
-	bookkeeping = regexp.MustCompile(`stat|situa|estado|proces|publi|sent|envia|dispatch|deliver|updat|atualiz|modif|lock` +
+	bookkeeping = lazy.Regexp(`stat|situa|estado|proces|publi|sent|envia|dispatch|deliver|updat|atualiz|modif|lock` +
 		`|abandon|delet|expir|next|proxim|schedul|availab|retr|attempt|tentativ|erro|count|priori|concurren|meta|header` +
 		`|cabecalho|schema|contenttype|version|versao|position|trace|context`)
 )
@@ -81,13 +83,13 @@ func rank(column, name string) int {
 	}
 	switch {
 	case column == "pedido_id" && !ofRequest.MatchString(folded) &&
-		(reference.MatchString(name) || reference.MatchString(heading.Snake(name))):
+		(reference().MatchString(name) || reference().MatchString(heading.Snake(name))):
 		return len(names()[column]) - 1
 	case column == "posicao" || column == "versao" || column == "id":
 		return unranked
-	case column == ocorridoEm && bookkeeping.MatchString(folded):
+	case column == ocorridoEm && bookkeeping().MatchString(folded):
 		return byValues + 1
-	case bookkeeping.MatchString(folded) || ofRequest.MatchString(folded) || category.MatchString(folded) ||
+	case bookkeeping().MatchString(folded) || ofRequest.MatchString(folded) || category.MatchString(folded) ||
 		owner.MatchString(folded):
 		return unranked
 	}

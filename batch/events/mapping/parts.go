@@ -73,7 +73,7 @@ func (s *survey) joinKey(path string, key Guess, isKind bool) {
 	firsts := s.allTexts(path)
 	words := slices.DeleteFunc(slices.Clone(firsts), func(text string) bool {
 		_, isNumber := value.WholeNumber([]byte(text))
-		return isNumber || text == "" || uuid.MatchString(text)
+		return isNumber || text == "" || uuid().MatchString(text)
 	})
 	hasHyphens := len(words) > 0 && slices.ContainsFunc(slices.Concat(words, s.allTexts(key.From)), hasOwnHyphen)
 	ambiguous := hasHyphens || !isKind
@@ -96,7 +96,7 @@ func (s *survey) joinKey(path string, key Guess, isKind bool) {
 }
 
 // hasOwnHyphen leaves out a uuid, whose length shows where it ends.
-func hasOwnHyphen(text string) bool { return strings.Contains(text, "-") && !uuid.MatchString(text) }
+func hasOwnHyphen(text string) bool { return strings.Contains(text, "-") && !uuid().MatchString(text) }
 
 func hasSeparator(text string) bool { return strings.Contains(text, partSeparator) }
 

@@ -2,10 +2,11 @@ package mapping
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 
@@ -208,8 +209,8 @@ func (s *survey) taken(column, path string) bool {
 }
 
 var (
-	typeName = regexp.MustCompile(`^\pL[\pL_.:/\\+-]*([._-]?[vV]?[0-9]{1,2})?$`)
-	uuid     = regexp.MustCompile(`^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$`)
+	typeName = lazy.Regexp(`^\pL[\pL_.:/\\+-]*([._-]?[vV]?[0-9]{1,2})?$`)
+	uuid     = lazy.Regexp(`^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$`)
 )
 
 // likely reports whether the values of a place are what a column usually has, where its name proves little.
@@ -218,7 +219,7 @@ func (s *survey) likely(column string, c candidate) bool {
 	switch column {
 	case "tipo":
 		named := count(texts, func(t string) bool {
-			return typeName.MatchString(t) && (!c.ByValues || !strings.ContainsAny(t[len(t)-1:], "0123456789"))
+			return typeName().MatchString(t) && (!c.ByValues || !strings.ContainsAny(t[len(t)-1:], "0123456789"))
 		})
 		return !s.Table || c.rank == 0 || distinct(texts) <= max(len(texts)/4, 5) && s.most(named)
 	case "pedido_id":
@@ -270,12 +271,12 @@ func (s *survey) qualifyKey() {
 			_, number := value.WholeNumber([]byte(k))
 			return number
 		}))
-		if numbered || distinct(s.keys()) > distinct(keys) && !uuid.MatchString(keys[0]) {
+		if numbered || distinct(s.keys()) > distinct(keys) && !uuid().MatchString(keys[0]) {
 			s.joinKey(path, key, !owner.MatchString(name))
 			return
 		}
 		s.prefix = ""
-		if distinct(prefixes) == 1 && name != "partition" && !uuid.MatchString(keys[0]) {
+		if distinct(prefixes) == 1 && name != "partition" && !uuid().MatchString(keys[0]) {
 			s.soleKind = path
 		}
 	}

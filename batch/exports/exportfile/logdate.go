@@ -1,8 +1,9 @@
 package exportfile
 
 import (
-	"regexp"
 	"slices"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/value"
 
@@ -15,14 +16,14 @@ import (
 // Some exports have the date and the time of day in columns of their own, and others have only a date.
 
 var (
-	clockName = regexp.MustCompile(`^(send|sent|created|transaction|local)?(time|timeofday|hora|horario|zeit|uhrzeit|heure)$`)
-	clockForm = regexp.MustCompile(`^\d\d?:\d\d(:\d\d(\.\d+)?)?( ?[AaPp][Mm])?$`)
-	dateSigns = regexp.MustCompile(`^[^:]+[-/. ][^:]+[-/. ][^:T]+$`)
+	clockName = lazy.Regexp(`^(send|sent|created|transaction|local)?(time|timeofday|hora|horario|zeit|uhrzeit|heure)$`)
+	clockForm = lazy.Regexp(`^\d\d?:\d\d(:\d\d(\.\d+)?)?( ?[AaPp][Mm])?$`)
+	dateSigns = lazy.Regexp(`^[^:]+[-/. ][^:]+[-/. ][^:T]+$`)
 )
 
 func isBareDate(text string) bool {
 	_, isTime := instantInAnyOrder(text)
-	return isTime && dateSigns.MatchString(text)
+	return isTime && dateSigns().MatchString(text)
 }
 
 // cellsWhere returns the names and the texts of some cells of a line.
@@ -63,10 +64,10 @@ func (x *export) splitTimeOf(line gjson.Result, text string) (parts splitTime) {
 	switch {
 	case len(text) > longestPart:
 		return parts
-	case clockForm.MatchString(text):
+	case clockForm().MatchString(text):
 		parts = splitTime{date: take(func(_, text string) bool { return isBareDate(text) }), clock: text}
 	case isBareDate(text):
-		isClock := func(stem, text string) bool { return clockName.MatchString(stem) && clockForm.MatchString(text) }
+		isClock := func(stem, text string) bool { return clockName().MatchString(stem) && clockForm().MatchString(text) }
 		parts = splitTime{date: text, clock: take(isClock)}
 	}
 	return parts

@@ -1,11 +1,12 @@
 package exportfile
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 
@@ -17,7 +18,7 @@ import (
 // Some exports have the zone of their times in a column of its own.
 
 // zoneName may begin with the name of the column whose zone it has, as "Booking Date TimeZone" does.
-var zoneName = regexp.MustCompile(`^(.*?)(timezone|tz|fuso|fusohorario|zeitzone)$`)
+var zoneName = lazy.Regexp(`^(.*?)(timezone|tz|fuso|fusohorario|zeitzone)$`)
 
 // zoneCellOf returns the zone that a line states for the times of a column, or "".
 func (x *export) zoneCellOf(line gjson.Result, column string) string {
@@ -27,7 +28,7 @@ func (x *export) zoneCellOf(line gjson.Result, column string) string {
 		if !strings.ContainsAny(name.Str, "zZfF") {
 			return true
 		}
-		switch found := zoneName.FindStringSubmatch(heading.Stem(name.Str)); {
+		switch found := zoneName().FindStringSubmatch(heading.Stem(name.Str)); {
 		case found == nil:
 		case found[1] == "":
 			general = append(general, name.Str)

@@ -66,7 +66,7 @@ func (m *member) isJudged() bool { return m.role == statusRole || len(m.sayings)
 // tellsOfProvider is true for a column of a log in which the provider says what has become of each line. Under any
 // other name, "PaymentFailed" may as well be the subject of a mail that was delivered.
 func (m *member) tellsOfProvider() bool {
-	return m.isOfLog && (m.stem == recordType || (m.role == statusRole && ownStatusName.MatchString(m.stem)))
+	return m.isOfLog && (m.stem == recordType || (m.role == statusRole && ownStatusName().MatchString(m.stem)))
 }
 
 func (m *member) count(text string, j judgement, lines int64) {
@@ -121,13 +121,13 @@ func (x *export) readsWhole(m *member) bool {
 func (x *export) roleOf(m *member, name string) role {
 	var (
 		isColumn   = m.depth == 1 && m.parent == &x.root
-		isReported = m.depth == 2 && !x.HasProgram() && report.MatchString(m.parent.stem) && !x.uses(m.parent.path)
+		isReported = m.depth == 2 && !x.HasProgram() && report().MatchString(m.parent.stem) && !x.uses(m.parent.path)
 		isMapped   = x.Columns[mapping.EffectSentAt].From != "" && heading.Fold(x.Columns[mapping.EffectSentAt].From) == heading.Fold(m.path)
 	)
 	switch {
 	case isColumn && x.meet(name):
 		return statusRole
-	case isMapped, m.depth == 1 && sentTime.MatchString(m.stem) && (!x.HasProgram() || len(m.sayings) > 0):
+	case isMapped, m.depth == 1 && sentTime().MatchString(m.stem) && (!x.HasProgram() || len(m.sayings) > 0):
 		return timeRole
 	case m.isWhole, x.programReads(name):
 		return usedRole
@@ -194,7 +194,7 @@ func (x *export) take(m *member, v gjson.Result) {
 		s.lastLine = x.lines
 	}
 	isFirstOfLog := m.isOfLog && x.lines == 1 && !x.HasProgram() && m.depth == 1
-	if isFirstOfLog && m.role == unusedRole && eventName.MatchString(m.stem) && outcome.StepOf(found.text) != "" {
+	if isFirstOfLog && m.role == unusedRole && eventName().MatchString(m.stem) && outcome.StepOf(found.text) != "" {
 		m.role = statusRole
 		x.members[m.path] = true
 	}

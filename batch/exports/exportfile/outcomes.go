@@ -4,9 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/heading"
 	"reprise.dev/reprise/batch/base/money"
@@ -195,16 +196,16 @@ func (o *Outcomes) Failing() []UnclearColumn {
 // These match the folded names of the columns in which a report of money has the sort of each booking, and the folded
 // words with which Adyen and Stripe book a payment there.
 var (
-	bookingColumn = regexp.MustCompile(`^(record|transaction|booking)?type$|^(reporting)?category$|^object$`)
-	paymentWord   = regexp.MustCompile(
+	bookingColumn = lazy.Regexp(`^(record|transaction|booking)?type$|^(reporting)?category$|^object$`)
+	paymentWord   = lazy.Regexp(
 		`^(received|authori[sz]ed|sentforsettle|settled\w*|captured?|charge|payment(intent)?)$`)
 )
 
 // hasPayments reports whether a line that counts as sent is a payment. A payment has the charge and the amount of its
 // full refund, so nothing else tells a list of payments from one of refunds.
 func (c *seedColumn) hasPayments() bool {
-	isPayment := func(group outcome.Group) bool { return paymentWord.MatchString(heading.Fold(group.Value)) }
-	return bookingColumn.MatchString(heading.Stem(c.path)) && slices.ContainsFunc(c.counted.Groups(), isPayment)
+	isPayment := func(group outcome.Group) bool { return paymentWord().MatchString(heading.Fold(group.Value)) }
+	return bookingColumn().MatchString(heading.Stem(c.path)) && slices.ContainsFunc(c.counted.Groups(), isPayment)
 }
 
 func (o *Outcomes) columnsThatSplit(splits func(*seedColumn) bool) (splitting []UnclearColumn) {

@@ -1,10 +1,11 @@
 package exportfile
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 
@@ -21,25 +22,25 @@ import (
 // Patterns of names, in lower case and without signs. A name only makes a column stricter: [Outcomes] judges
 // all others by their values.
 var (
-	statusName = regexp.MustCompile(`status|^(delivery)?(state|result|outcome)$|^(event|estado|situacao|evento|resultado)$`)
-	sentFlag   = regexp.MustCompile(`^(is|was|foi)?(\w*mail|sms|message)?` +
+	statusName = lazy.Regexp(`status|^(delivery)?(state|result|outcome)$|^(event|estado|situacao|evento|resultado)$`)
+	sentFlag   = lazy.Regexp(`^(is|was|foi)?(\w*mail|sms|message)?` +
 		`(success(ful)?|succeeded|ok|delivered|sent|notified|published|processed|sucesso|entregue|enviad[oa])$`)
-	failedFlag = regexp.MustCompile(`^(is|was|has|last)?(failed|failure|bounced|error|falhou|falha|erro)(at|em|code|message)?$`)
-	sentTime   = regexp.MustCompile(`^((sent|delivered|published|processed|dispatched|notified)(at|on)|` +
+	failedFlag = lazy.Regexp(`^(is|was|has|last)?(failed|failure|bounced|error|falhou|falha|erro)(at|em|code|message)?$`)
+	sentTime   = lazy.Regexp(`^((sent|delivered|published|processed|dispatched|notified)(at|on)|` +
 		`datesent|sentdate|(enviad[oa]|entregue)em|dataenvio)$`)
 
-	report = regexp.MustCompile(`^(delivery|result|response|status|entrega|resultado|resposta)$`) // may hold a status
+	report = lazy.Regexp(`^(delivery|result|response|status|entrega|resultado|resposta)$`) // may hold a status
 )
 
 // recordType is the column in which Adyen's reports have what has happened to a payment.
 const recordType = "recordtype"
 
 // ownStatusName is that of the line's own status, unlike "Order Status".
-var ownStatusName = regexp.MustCompile(
+var ownStatusName = lazy.Regexp(
 	`^((delivery|refund|payout|transfer|transaction)?(status|state|result|outcome)|estado|situacao|resultado)$`)
 
 func isStatus(stem string) bool {
-	return statusName.MatchString(stem) || sentFlag.MatchString(stem) || failedFlag.MatchString(stem)
+	return statusName().MatchString(stem) || sentFlag().MatchString(stem) || failedFlag().MatchString(stem)
 }
 
 // mostStatuses limits the values of a column whose judgements are remembered, and named.
@@ -67,20 +68,20 @@ type judgement struct {
 
 // usualMeaning returns what a value means everywhere in a status of this name.
 func usualMeaning(stem, text string) meaning {
-	word, flag := heading.Fold(text), sentFlag.MatchString(stem)
+	word, flag := heading.Fold(text), sentFlag().MatchString(stem)
 	_, untimely := value.ParseInstant([]byte(text), time.UTC)
 	switch {
-	case failedFlag.MatchString(stem) && (text == "" || outcome.No.MatchString(word)):
+	case failedFlag().MatchString(stem) && (text == "" || outcome.No().MatchString(word)):
 		return silent
-	case failedFlag.MatchString(stem) && outcome.Yes.MatchString(word):
+	case failedFlag().MatchString(stem) && outcome.Yes().MatchString(word):
 		return failed
-	case failedFlag.MatchString(stem), strings.HasPrefix(text, "-"):
+	case failedFlag().MatchString(stem), strings.HasPrefix(text, "-"):
 		return unknown
 	case text == outcome.Others: // an object, whose members are judged
 		return silent
-	case outcome.Failure.MatchString(word), flag && outcome.No.MatchString(word):
+	case outcome.Failure().MatchString(word), flag && outcome.No().MatchString(word):
 		return failed
-	case outcome.Success.MatchString(word), flag && (outcome.Yes.MatchString(word) || untimely == nil):
+	case outcome.Success().MatchString(word), flag && (outcome.Yes().MatchString(word) || untimely == nil):
 		return sent
 	}
 	return unknown
@@ -113,7 +114,7 @@ func (m *member) judge(text string) judgement {
 	if j.meaning == unknown && !staysOpen {
 		j.meaning = m.sayings.ofOthers()
 	}
-	if j.meaning == unknown && m.role == statusRole && m.isOfLog && !failedFlag.MatchString(m.stem) {
+	if j.meaning == unknown && m.role == statusRole && m.isOfLog && !failedFlag().MatchString(m.stem) {
 		j.meaning = meaningAtProvider[j.step]
 	}
 	if j.meaning == unknown && m.role == timeRole && text != "" {

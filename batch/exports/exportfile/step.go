@@ -1,9 +1,10 @@
 package exportfile
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/heading"
 	"reprise.dev/reprise/batch/exports/internal/outcome"
@@ -14,10 +15,10 @@ import (
 
 // eventName matches further names of statuses. A team's own log has the types of its events under such names, so the
 // values decide.
-var eventName = regexp.MustCompile(`^(event|record|notification)type$|deliveryevent$`)
+var eventName = lazy.Regexp(`^(event|record|notification)type$|deliveryevent$`)
 
 // reversal matches the words of a line that takes an earlier one back.
-var reversal = regexp.MustCompile(`(?i)revers|revert|fail|return|cancel|void|chargeback|storn|devol|falh`)
+var reversal = lazy.Regexp(`(?i)revers|revert|fail|return|cancel|void|chargeback|storn|devol|falh`)
 
 // freeCellsOf leaves out the statuses, and the cells that a setting names.
 func (x *export) freeCellsOf(cells []cell) []outcome.Token {
@@ -79,10 +80,10 @@ func (c cell) stepOf() outcome.Step {
 // isReversal is false for a status such as "failed", which ends only the line's own message.
 func (c cell) isReversal() bool {
 	isNamedSo := c.meaning == notSent || (c.meaning == failed && outcome.IsCompoundFailure(c.text))
-	if !isNamedSo || !reversal.MatchString(c.text) {
+	if !isNamedSo || !reversal().MatchString(c.text) {
 		return false
 	}
-	return c.role != statusRole || !outcome.Failure.MatchString(heading.Fold(c.text))
+	return c.role != statusRole || !outcome.Failure().MatchString(heading.Fold(c.text))
 }
 
 // stepsByRank decides between the cells of one line.

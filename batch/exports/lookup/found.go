@@ -6,9 +6,10 @@ import (
 	"context"
 	"encoding/json"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 
@@ -120,7 +121,7 @@ func (f *found) add(item gjson.Result, request []byte) error {
 // contradicts reports whether an item has a member of the request's body, in any case of its name, with other letters
 // or digits. Such an item may be another message to the same person.
 func contradicts(item, request gjson.Result) bool {
-	plain := func(text string) string { return strings.ToLower(nonWord.ReplaceAllString(text, "")) }
+	plain := func(text string) string { return strings.ToLower(nonWord().ReplaceAllString(text, "")) }
 	for _, body := range []gjson.Result{request.Get("body"), request.Get("form"), request} {
 		for name, sent := range body.Map() {
 			for otherName, listed := range item.Map() {
@@ -134,7 +135,7 @@ func contradicts(item, request gjson.Result) bool {
 	return false
 }
 
-var nonWord = regexp.MustCompile(`[^\pL\pN]`)
+var nonWord = lazy.Regexp(`[^\pL\pN]`)
 
 // requestOf is nil if the provider has no program, or that fails. The content is then compared.
 func (q inquiry) requestOf(ctx context.Context, row *entries.Row, f *found) []byte {

@@ -3,10 +3,11 @@ package match
 import (
 	"cmp"
 	"context"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/tidwall/gjson"
@@ -208,14 +209,14 @@ func eachMember(object gjson.Result, path string, visit func(path string, member
 	})
 }
 
-var referenceName = regexp.MustCompile(`(?i)(^|[_ .])(no|nr|num|numero|ref|reference|order|pedido|invoice|account)$`)
+var referenceName = lazy.Regexp(`(?i)(^|[_ .])(no|nr|num|numero|ref|reference|order|pedido|invoice|account)$`)
 
 // canIdentify accepts references and addresses. Words, times and amounts are also those of other people's lines.
 func canIdentify(path string, member gjson.Result, event string) bool {
 	text := cell.Text(member)
 	name := path[strings.LastIndexByte(path, '.')+1:]
 	if cell.IsBareNumber(text) {
-		isNamedSo := money.NamesIdentifier(name) || referenceName.MatchString(name)
+		isNamedSo := money.NamesIdentifier(name) || referenceName().MatchString(name)
 		isInKey := slices.Contains(strings.Split(event, "/"), text)
 		return isNamedSo || (!matcher.NamesAmount(name) && (isInKey || member.Type == gjson.String))
 	}

@@ -2,10 +2,11 @@ package match
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/exports/internal/cell"
 	"reprise.dev/reprise/batch/exports/matcher"
@@ -205,7 +206,7 @@ func (ev *evidence) findLinks(sheet *list, kind string, read *timing) (links []l
 	return links, missed
 }
 
-var counterName = regexp.MustCompile(`^(|id|n|no|nr|num|number|row|line|linha|index|seq|unnamed\d*|column\d*)$`)
+var counterName = lazy.Regexp(`^(|id|n|no|nr|num|number|row|line|linha|index|seq|unnamed\d*|column\d*)$`)
 
 // canIdentify is false for a column of amounts, for one that numbers the lines, and for one with a single value.
 func (l *list) canIdentify(column int) bool {
@@ -231,7 +232,7 @@ func (l *list) canIdentify(column int) bool {
 		}
 		previous = number
 	}
-	isCounter := counterName.MatchString(heading.Stem(l.Columns[column])) && consecutive >= len(l.Lines)-1
+	isCounter := counterName().MatchString(heading.Stem(l.Columns[column])) && consecutive >= len(l.Lines)-1
 	return (varies || filled < fewestForMajority) &&
 		(!areNumbers || (!isCounter && !matcher.NamesAmount(l.Columns[column])))
 }

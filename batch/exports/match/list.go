@@ -5,9 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/base/when"
@@ -175,12 +176,12 @@ func (l *list) timingOf(column int) *timing {
 }
 
 // maskedNumber matches a number that a provider has masked.
-var maskedNumber = regexp.MustCompile(`^[+\d ()-]*[Xx]{3,}\d*$`)
+var maskedNumber = lazy.Regexp(`^[+\d ()-]*[Xx]{3,}\d*$`)
 
 func saysNothing(text string) bool {
 	hasCrosses := strings.Contains(text, "xxx") || strings.Contains(text, "XXX")
 	return outcome.IsPlaceholder(text) || strings.Contains(text, "**") || strings.Contains(text, "•") ||
-		(hasCrosses && maskedNumber.MatchString(text))
+		(hasCrosses && maskedNumber().MatchString(text))
 }
 
 func (l *list) faultOf(line *matcher.Line) error {

@@ -3,8 +3,9 @@ package match
 import (
 	"cmp"
 	"context"
-	"regexp"
 	"slices"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 
@@ -36,12 +37,12 @@ type verdict struct {
 }
 
 // arrayItem matches the path of a member inside an array.
-var arrayItem = regexp.MustCompile(`\.\d+\.`)
+var arrayItem = lazy.Regexp(`\.\d+\.`)
 
 // readAs prepares a list and the effects for the matcher.
 func (l *list) readAs(ctx context.Context, found *fit, known *known, ev *evidence) (*reading, error) {
 	r := &reading{list: l, fit: found}
-	if arrayItem.MatchString(l.Columns[found.timing.column]) {
+	if arrayItem().MatchString(l.Columns[found.timing.column]) {
 		return nil, refuse("each line holds a list of its own, as a page does; give the lines of those lists, one after the other",
 			"cada linha contém uma lista própria, como uma página; informe as linhas dessas listas, uma após a outra")
 	}

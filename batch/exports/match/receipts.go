@@ -2,9 +2,10 @@ package match
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/exports/internal/cell"
 	"reprise.dev/reprise/batch/exports/matcher"
@@ -19,7 +20,7 @@ import (
 // A wrong receipt would be written into the team's tables, and quoted to the provider. So a column has to be borne out.
 
 // otherObject matches the names of columns with the id of something that existed before the effect.
-var otherObject = regexp.MustCompile(`customer|client|user|account|merchant|seller|charge|order|pedido|payment|invoice|` +
+var otherObject = lazy.Regexp(`customer|client|user|account|merchant|seller|charge|order|pedido|payment|invoice|` +
 	`subscription|original|parent|source|campaign|template|batch|request|idempot|phone|zip|card|last4`)
 
 // sampledLines is how many lines show what sort of values a column has.
@@ -137,7 +138,7 @@ func (f *fit) soleColumnOfOwnIDs(sheet *list, candidates []int) int {
 		}
 		name := sheet.Columns[column]
 		isMereNumber := !money.NamesIdentifier(name) && cell.IsBareNumber(sheet.Lines[0].Text(column))
-		return isMereNumber || otherObject.MatchString(heading.Fold(name))
+		return isMereNumber || otherObject().MatchString(heading.Fold(name))
 	})
 	if len(candidates) > 1 {
 		candidates = slices.DeleteFunc(candidates, func(column int) bool { return heading.Stem(sheet.Columns[column]) != "id" })

@@ -2,9 +2,10 @@ package matcher
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/exports/internal/cell"
 	"reprise.dev/reprise/batch/exports/internal/outcome"
@@ -252,14 +253,14 @@ func (j *Judgment) failedByTime(e *Effect, k *kin, began Instant) *LateFailure {
 	return &LateFailure{e, failure.Line(), j.ReceiptOf(failure), k.newest(), isOfItsTime && isLikeIt && isAlone}
 }
 
-var receiptPrefix = regexp.MustCompile(`^[A-Za-z]+_`)
+var receiptPrefix = lazy.Regexp(`^[A-Za-z]+_`)
 
 // hasOtherReceipt holds for a receipt of the same sort as the effect's, by its prefix or else by its length. It is then
 // that of another message. An id of another sort, such as a booking's, says nothing.
 func (e *Effect) hasOtherReceipt(receipt string) bool {
-	prefix := receiptPrefix.FindString(receipt)
+	prefix := receiptPrefix().FindString(receipt)
 	return slices.ContainsFunc(e.Entry.Receipts, func(own string) bool {
-		return outcome.IsToken(own) && receiptPrefix.FindString(own) == prefix && (prefix != "" || len(own) == len(receipt))
+		return outcome.IsToken(own) && receiptPrefix().FindString(own) == prefix && (prefix != "" || len(own) == len(receipt))
 	})
 }
 

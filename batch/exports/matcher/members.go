@@ -2,11 +2,12 @@ package matcher
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 
@@ -75,7 +76,7 @@ func (j *Judgment) membersOf(e *Effect) *members {
 	return e.members
 }
 
-var numberText = regexp.MustCompile(`^-?(0|[1-9]\d{0,11})(\.\d+)?$`)
+var numberText = lazy.Regexp(`^-?(0|[1-9]\d{0,11})(\.\d+)?$`)
 
 func (m *members) add(path, name string, value gjson.Result) {
 	text := cell.Text(value)
@@ -89,7 +90,7 @@ func (m *members) add(path, name string, value gjson.Result) {
 			return true
 		})
 	case path == "" || text == "" || value.IsBool() || (at < 0 && len(m.all) == mostMembers):
-	case numberText.MatchString(text) && !facts.isIdentifier:
+	case numberText().MatchString(text) && !facts.isIdentifier:
 		if at < 0 {
 			at = len(m.all)
 			m.all = append(m.all, member{
@@ -118,11 +119,11 @@ type nameFacts struct {
 }
 
 var (
-	amountName = regexp.MustCompile(ledger.AmountName + `|betrag|(^|_)(gross|net|debit|credit|sum|bruto)$`)
-	priceName  = regexp.MustCompile(`price|preco|cost|fee|percent|center|recent`)
-	centsName  = regexp.MustCompile(`(^|_)(cents|centavos|minor)(_|$)|[a-z](cents|centavos)$`)
-	refundName = regexp.MustCompile(`^(amount_|valor_)?(refunded|refund_amount|refunded_amount|estornado|reembolsado|erstattet)$`)
-	textName   = regexp.MustCompile(`(^|_)(text|body|message|content|texto|mensagem|corpo)$`)
+	amountName = lazy.Regexp(ledger.AmountName + `|betrag|(^|_)(gross|net|debit|credit|sum|bruto)$`)
+	priceName  = lazy.Regexp(`price|preco|cost|fee|percent|center|recent`)
+	centsName  = lazy.Regexp(`(^|_)(cents|centavos|minor)(_|$)|[a-z](cents|centavos)$`)
+	refundName = lazy.Regexp(`^(amount_|valor_)?(refunded|refund_amount|refunded_amount|estornado|reembolsado|erstattet)$`)
+	textName   = lazy.Regexp(`(^|_)(text|body|message|content|texto|mensagem|corpo)$`)
 	// knownNames spares each line the patterns.
 	knownNames sync.Map
 )
@@ -133,12 +134,12 @@ func nameOf(name string) nameFacts {
 	}
 	snake := heading.Snake(name)
 	facts := nameFacts{
-		snake: snake, isCurrency: money.CurrencyOf("", []string{snake}) != "", isPrice: priceName.MatchString(snake),
+		snake: snake, isCurrency: money.CurrencyOf("", []string{snake}) != "", isPrice: priceName().MatchString(snake),
 		isIdentifier: money.NamesIdentifier(snake) || money.NamesIdentifier(name),
-		isInCents:    centsName.MatchString(snake), isRefunded: refundName.MatchString(snake),
-		isText: textName.MatchString(snake),
+		isInCents:    centsName().MatchString(snake), isRefunded: refundName().MatchString(snake),
+		isText: textName().MatchString(snake),
 	}
-	facts.isAmount = (amountName.MatchString(snake) || facts.isRefunded) && !facts.isIdentifier
+	facts.isAmount = (amountName().MatchString(snake) || facts.isRefunded) && !facts.isIdentifier
 	knownNames.Store(strings.Clone(name), facts)
 	return facts
 }

@@ -3,10 +3,11 @@ package accepted
 import (
 	"encoding/json"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 
@@ -91,12 +92,12 @@ func HasNumbers(content json.RawMessage, members []string) bool {
 	})
 }
 
-var numeralPattern = regexp.MustCompile(`\\u[0-9a-fA-F]{4}|[0-9]+`)
+var numeralPattern = lazy.Regexp(`\\u[0-9a-fA-F]{4}|[0-9]+`)
 
 // numerals returns the sequences of digits in a JSON value. They are sorted, so that a reworded text with the same
 // numbers in another order gives the same result.
 func numerals(value string) []string {
-	found := slices.DeleteFunc(numeralPattern.FindAllString(value, -1), func(run string) bool { return run[0] == '\\' })
+	found := slices.DeleteFunc(numeralPattern().FindAllString(value, -1), func(run string) bool { return run[0] == '\\' })
 	slices.Sort(found)
 	return found
 }

@@ -6,19 +6,20 @@
 package numbered
 
 import (
-	"regexp"
 	"strconv"
+
+	"reprise.dev/reprise/schema/lazy"
 )
 
 // Parameters has the number of each parameter, by name.
 type Parameters map[string]int
 
-var namedParameter = regexp.MustCompile(`@[a-z_]+`)
+var namedParameter = lazy.Regexp(`@[a-z_]+`)
 
 // In returns a statement with $N in place of each @name, also inside quotes. The statement must be a constant of the
 // program. An unknown name is then a typing error, for which In panics.
 func (p Parameters) In(sql string) string {
-	return namedParameter.ReplaceAllStringFunc(sql, func(name string) string {
+	return namedParameter().ReplaceAllStringFunc(sql, func(name string) string {
 		number, isKnown := p[name[1:]]
 		if !isKnown {
 			panic("the parameter " + name + " has no number")

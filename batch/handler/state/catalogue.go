@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/jackc/pgerrcode"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
@@ -135,14 +137,19 @@ const attributesSQL = `
 // are returned as one error with both sides of each.
 func Read(ctx context.Context, q db.Querier, handler string, described replay.Table) (*Table, error) {
 	table := Table{described: described, measure: -1}
-	if err := table.readDefinition(ctx, q); err != nil {
-		return nil, err
-	}
-	found, attributes, err := findTable(ctx, q, handler, described.Name)
-	if err != nil {
-		return nil, err
-	}
-	table.indexes, err = readIndexes(ctx, q, found.Name)
+	var found catalogueTable
+	var attributes []catalogueColumn
+	err := roundtrip.Together(ctx, q,
+		func(q db.Querier) error { return table.readDefinition(ctx, q) },
+		func(q db.Querier) (err error) {
+			found, attributes, err = findTable(ctx, q, handler, described.Name)
+			return err
+		},
+		func(q db.Querier) (err error) {
+			table.indexes, err = readIndexes(ctx, q, described.Name)
+			return err
+		},
+		func(q db.Querier) error { return table.readReferences(ctx, q, described.Name) })
 	if err != nil {
 		return nil, err
 	}
@@ -165,8 +172,9 @@ func Read(ctx context.Context, q db.Querier, handler string, described replay.Ta
 			return nil, err
 		}
 	}
-	if err := table.readReferences(ctx, q); err != nil {
-		return nil, err
+	// Child rows come and go with their parent, so their foreign key does not count.
+	for _, c := range table.Children {
+		table.references = slices.DeleteFunc(table.references, c.isTiedBy)
 	}
 	if err := table.ReadLabels(ctx, q); err != nil {
 		return nil, err

@@ -50,7 +50,7 @@ func (t *Table) readChildren(ctx context.Context, q db.Querier, handler string) 
 		if !found.MayDelete {
 			child.lacks = append(child.lacks, message.NoRight("delete", child.Key.Name))
 		}
-		if err := child.readReferences(ctx, q); err != nil {
+		if err := child.readReferences(ctx, q, child.Name); err != nil {
 			return err
 		}
 		cascades := slices.IndexFunc(child.references, func(r foreignKey) bool { return r.Cascades })

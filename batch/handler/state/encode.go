@@ -3,12 +3,13 @@ package state
 import (
 	"math"
 	"math/big"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 )
@@ -38,7 +39,7 @@ func (k columnType) encodeValue(value gjson.Result) (text string, ok bool) {
 	switch k.name {
 	case "uuid":
 		content = strings.ToLower(content)
-		ok = canonicalUUID.MatchString(content)
+		ok = canonicalUUID().MatchString(content)
 	case "enum":
 		ok = slices.Contains(*k.labels.Load(), content)
 	case "date":
@@ -148,8 +149,8 @@ func (k columnType) encodeArray(value gjson.Result) (text string, ok bool) {
 }
 
 var (
-	canonicalUUID = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
-	jsonNumber    = regexp.MustCompile(`^-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][+-]?[0-9]{1,3})?$`)
+	canonicalUUID = lazy.Regexp(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
+	jsonNumber    = lazy.Regexp(`^-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][+-]?[0-9]{1,3})?$`)
 )
 
 // numberOf returns a number, or a text that holds one: programs without exact decimals write "12.30".
@@ -167,7 +168,7 @@ func (k columnType) encodeInteger(given string) (text string, ok bool) {
 	bits := bitsOf[k.name]
 	if n, err := strconv.ParseInt(given, 10, bits); err == nil {
 		text = strconv.FormatInt(n, 10)
-		return text, text == given || jsonNumber.MatchString(given)
+		return text, text == given || jsonNumber().MatchString(given)
 	}
 	exact, ok := parseDecimal(given)
 	if !ok || !exact.IsInt() {
@@ -189,7 +190,7 @@ func (k columnType) encodeNumeric(given string) (text string, ok bool) {
 
 // parseDecimal reads a number exactly, because a float would lose digits of an amount.
 func parseDecimal(s string) (*big.Rat, bool) {
-	if !jsonNumber.MatchString(s) {
+	if !jsonNumber().MatchString(s) {
 		return nil, false
 	}
 	return new(big.Rat).SetString(s)
@@ -203,7 +204,7 @@ func fitsJSONB(document gjson.Result) bool {
 	case gjson.String:
 		return !strings.Contains(document.Str, "\x00")
 	case gjson.Number:
-		return jsonNumber.MatchString(document.Raw)
+		return jsonNumber().MatchString(document.Raw)
 	}
 	ok := true
 	document.ForEach(func(key, value gjson.Result) bool {

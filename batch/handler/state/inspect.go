@@ -53,7 +53,7 @@ func Inspect(ctx context.Context, q db.Querier, handler, table string) (Found, e
 		if !known {
 			kind = columnType{}
 		}
-		hasVaryingDefault := attribute.Default && !literalDefault.MatchString(attribute.Initial)
+		hasVaryingDefault := attribute.Default && !literalDefault().MatchString(attribute.Initial)
 		inspected.Columns = append(inspected.Columns, FoundColumn{
 			Name: attribute.Name, Quoted: attribute.Quoted, Type: attribute.Type, Kind: kind.name,
 			NotNull: attribute.NotNull, Indexed: attribute.Indexed,

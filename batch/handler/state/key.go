@@ -79,7 +79,7 @@ func (t *Table) storedForm(kind columnType, part string) (row string, ok bool) {
 		if loose && row == strings.ToUpper(row) {
 			row = strings.ToLower(row)
 		}
-		return row, canonicalUUID.MatchString(row)
+		return row, canonicalUUID().MatchString(row)
 	default:
 		if n, err := strconv.ParseUint(row, 10, 63); loose && err == nil && len(row) <= mostDigits {
 			row = strconv.FormatUint(n, 10)

@@ -3,10 +3,11 @@ package state
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"sync/atomic"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/db"
 )
@@ -48,7 +49,7 @@ var (
 		"json", "enum", "array",
 	})
 
-	typeWithModifier = regexp.MustCompile(`^([a-z ]+?)(?:\((\d+)(?:,(\d+))?\)([a-z ]*))?$`)
+	typeWithModifier = lazy.Regexp(`^([a-z ]+?)(?:\((\d+)(?:,(\d+))?\)([a-z ]*))?$`)
 
 	// comparedAs has the types whose own equality is missing, or overlooks a difference.
 	comparedAs = map[string]string{"json": "jsonb", "citext": "text", "character": "text"}
@@ -57,7 +58,7 @@ var (
 // kindOf returns the type of a column, and reports whether a state can have it.
 func kindOf(attribute catalogueColumn) (columnType, bool) {
 	kind := columnType{whole: attribute.Base, size: -1}
-	if parts := typeWithModifier.FindStringSubmatch(attribute.Base); attribute.Enum != 0 {
+	if parts := typeWithModifier().FindStringSubmatch(attribute.Base); attribute.Enum != 0 {
 		kind.name = "enum"
 		kind.enum = attribute.Enum
 		kind.labels = new(atomic.Pointer[[]string])

@@ -3,9 +3,10 @@ package state
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/jackc/pgx/v5"
 
@@ -52,15 +53,11 @@ const referencesSQL = `
 	order by foreign_key.oid`
 
 // readReferences reads the foreign keys through which a revert could change rows that are not the handler's.
-func (t *Table) readReferences(ctx context.Context, q db.Querier) (err error) {
+func (t *Table) readReferences(ctx context.Context, q db.Querier, name string) (err error) {
 	t.references, err = db.Collect(ctx, q, pgx.RowToStructByName[foreignKey], referencesSQL,
-		pgx.StrictNamedArgs{"table": t.Name})
+		pgx.StrictNamedArgs{"table": name})
 	if err != nil {
-		return fmt.Errorf("foreign keys to %s: %w", t.Name, err)
-	}
-	// Child rows come and go with their parent, so their foreign key does not count.
-	for _, c := range t.Children {
-		t.references = slices.DeleteFunc(t.references, c.isTiedBy)
+		return fmt.Errorf("foreign keys to %s: %w", name, err)
 	}
 	return nil
 }
@@ -136,7 +133,7 @@ type revertTemplate struct {
 }
 
 // literalDefault matches a default that is a literal.
-var literalDefault = regexp.MustCompile(`^('([^']|'')*'::[^(']+|[0-9.]+|true|false)$`)
+var literalDefault = lazy.Regexp(`^('([^']|'')*'::[^(']+|[0-9.]+|true|false)$`)
 
 // Deletable returns the conditions under which nobody has added anything to a row "stored" that the apply created. A
 // column of which the apply kept no value is compared with its default, unless that varies.
@@ -145,7 +142,7 @@ func (t revertTemplate) Deletable() string {
 	for _, attribute := range t.unmapped {
 		now := "coalesce(" + teamsql.OwnJSON + "(stored." + attribute.Quoted + "), 'null')"
 		initial := "'null'"
-		if literalDefault.MatchString(attribute.Initial) {
+		if literalDefault().MatchString(attribute.Initial) {
 			initial = teamsql.OwnJSON + "((" + attribute.Initial + ")::" + attribute.Type + ")"
 		} else if attribute.Default {
 			initial = now

@@ -3,10 +3,11 @@ package past
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/handler/accepted"
 	"reprise.dev/reprise/batch/handler/projection"
@@ -118,7 +119,7 @@ func describeRow(state []byte, measure *int64) string {
 	return excerpt(string(state))
 }
 
-var decimalPattern = regexp.MustCompile(`^-?[0-9]{1,40}(\.[0-9]{1,40})?$`)
+var decimalPattern = lazy.Regexp(`^-?[0-9]{1,40}(\.[0-9]{1,40})?$`)
 
 // describeDifference describes a row or an effect that differs in some members. The row is nil for an effect.
 func (p *rangeWork) describeDifference(fault record.Fault, event *projection.Event, key, kind string,
@@ -135,7 +136,7 @@ func (p *rangeWork) describeDifference(fault record.Fault, event *projection.Eve
 			example.Computed = excerpt(c.After)
 		}
 		m := change.Member{Kind: kind, Name: d.Member, Count: 1}
-		if decimalPattern.MatchString(d.Recorded) && decimalPattern.MatchString(d.Computed) {
+		if decimalPattern().MatchString(d.Recorded) && decimalPattern().MatchString(d.Computed) {
 			m.Recorded = d.Recorded
 			m.Computed = d.Computed
 		}

@@ -2,10 +2,11 @@ package mailer
 
 import (
 	"encoding/base64"
-	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"reprise.dev/reprise/schema/lazy"
 )
 
 // oneLine also joins runs of blanks, which would be folded into a blank line.
@@ -48,7 +49,7 @@ func phrase(name string) string {
 }
 
 // bracketed matches what stands outside angle brackets, and then a pair of them.
-var bracketed = regexp.MustCompile(`([^<]*)(<[!-;=?-~]*>|<|$)`)
+var bracketed = lazy.Regexp(`([^<]*)(<[!-;=?-~]*>|<|$)`)
 
 // headerValue returns the value of a further header. In those with a syntax of their own, such as List-Id, programs
 // read what stands in angle brackets, so that is never encoded.
@@ -58,7 +59,7 @@ func headerValue(name, text string) string {
 		return unstructured(text)
 	}
 	var parts []string
-	for _, match := range bracketed.FindAllStringSubmatch(text, -1) {
+	for _, match := range bracketed().FindAllStringSubmatch(text, -1) {
 		parts = append(parts, unstructured(strings.TrimSpace(match[1])), match[2])
 	}
 	return oneLine(strings.Join(parts, " "))

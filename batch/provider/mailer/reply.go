@@ -2,8 +2,9 @@ package mailer
 
 import (
 	"net/mail"
-	"regexp"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 )
 
 // Stage is how far a mail came.
@@ -29,7 +30,7 @@ type Result struct {
 
 // Servers may keep their verdict on a sender until a recipient is named, as Postfix does, or until the final dot, as
 // hosted services do.
-var senderCode = regexp.MustCompile(`^(` + strings.Join([]string{
+var senderCode = lazy.Regexp(`^(` + strings.Join([]string{
 	`[45]\.1\.[78]`,         // the sender's address: RFC 3463
 	`[45]\.7\.(8|9|11|13)`,  // the login and its account: RFC 4954 and RFC 5248
 	`5\.7\.2[0-7]`,          // DKIM, SPF and the DNS of the sender's domain: RFC 7372 and RFC 7505
@@ -39,7 +40,7 @@ var senderCode = regexp.MustCompile(`^(` + strings.Join([]string{
 }, "|") + `)\b`)
 
 // These services give no code of their own for a sender.
-var senderWords = regexp.MustCompile(strings.Join([]string{
+var senderWords = lazy.Regexp(strings.Join([]string{
 	`: (Helo command|Client host|Sender address) rejected: `, // Postfix
 	`Sender verify failed`, // Exim
 	`Submission\S*QuotaExceededException|SendAsDeniedException`, // Microsoft 365
@@ -50,14 +51,14 @@ var senderWords = regexp.MustCompile(strings.Join([]string{
 
 var (
 	// A reply may repeat the address, whose text a recipient chooses.
-	repeated = regexp.MustCompile(`(?s)<.*>`)
+	repeated = lazy.Regexp(`(?s)<.*>`)
 	// The classes of addresses and mailboxes.
-	recipientCode = regexp.MustCompile(`^4\.[12]\.\d`)
+	recipientCode = lazy.Regexp(`^4\.[12]\.\d`)
 	// The codes of RFC 3463 for a recipient's address or mailbox, and for the size, the number of recipients and the
 	// form of one mail.
-	mailCode = regexp.MustCompile(`^5\.(1\.([1-6]|10)|2\.[1-4]|3\.4|5\.3|6\.\d+)\b`)
+	mailCode = lazy.Regexp(`^5\.(1\.([1-6]|10)|2\.[1-4]|3\.4|5\.3|6\.\d+)\b`)
 	// What a reply has in the form of an address.
-	addressLike = regexp.MustCompile(`[^\s<>()\[\],;:'"]+@[\pL\pN.-]*[\pL\pN]`)
+	addressLike = lazy.Regexp(`[^\s<>()\[\],;:'"]+@[\pL\pN.-]*[\pL\pN]`)
 )
 
 const (
@@ -80,9 +81,9 @@ func (r Result) AboutSender() bool {
 	}
 	beforeAnyRecipient := r.Stage == Session && r.Code >= 500
 	namesOnlySender := r.Stage >= Offered && r.Code >= 500 && r.namesSender && !r.aboutThisMail()
-	ownWords := addressLike.ReplaceAllString(repeated.ReplaceAllString(r.Reply, ""), "")
-	return beforeAnyRecipient || namesOnlySender || r.Code == loginRequired || senderCode.MatchString(r.Reply) ||
-		senderWords.MatchString(ownWords)
+	ownWords := addressLike().ReplaceAllString(repeated().ReplaceAllString(r.Reply, ""), "")
+	return beforeAnyRecipient || namesOnlySender || r.Code == loginRequired || senderCode().MatchString(r.Reply) ||
+		senderWords().MatchString(ownWords)
 }
 
 // MayBeAboutSender reports whether a refusal leaves open if it is about this mail or about every mail of the sender.
@@ -94,11 +95,11 @@ func (r Result) MayBeAboutSender() bool {
 	return !r.aboutThisMail()
 }
 
-func (r Result) aboutThisMail() bool { return r.namesRecipient || mailCode.MatchString(r.Reply) }
+func (r Result) aboutThisMail() bool { return r.namesRecipient || mailCode().MatchString(r.Reply) }
 
 // names reports whether the reply has one of the addresses.
 func (r Result) names(addresses ...*mail.Address) bool {
-	for _, named := range addressLike.FindAllString(r.Reply, -1) {
+	for _, named := range addressLike().FindAllString(r.Reply, -1) {
 		for _, a := range addresses {
 			if strings.EqualFold("<"+named+">", path(a)) {
 				return true
@@ -113,7 +114,7 @@ func (r Result) AboutRecipient() bool {
 	if r.Stage == Session || r.Code/100 != 4 || r.AboutSender() || strings.HasPrefix(r.Reply, systemCode) {
 		return false
 	}
-	return recipientCode.MatchString(r.Reply) ||
+	return recipientCode().MatchString(r.Reply) ||
 		r.Stage == Recipients && (r.Code == mailboxBusy || strings.Contains(r.Reply, recipientWords))
 }
 

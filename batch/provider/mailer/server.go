@@ -11,10 +11,11 @@ import (
 	"net/mail"
 	"net/textproto"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	gomail "github.com/wneessen/go-mail"
 	"github.com/wneessen/go-mail/smtp"
@@ -57,7 +58,7 @@ var logins = []gomail.SMTPAuthType{
 func (s Server) login() gomail.SMTPAuthType { return gomail.SMTPAuthType(strings.ToUpper(s.Auth)) }
 
 // hostName matches a domain, or an address in square brackets.
-var hostName = regexp.MustCompile(`^([A-Za-z0-9][A-Za-z0-9.-]{0,252}|\[[A-Za-z0-9.:]+\])$`)
+var hostName = lazy.Regexp(`^([A-Za-z0-9][A-Za-z0-9.-]{0,252}|\[[A-Za-z0-9.:]+\])$`)
 
 // helo returns the name for the greeting. Strict servers refuse one without a domain, as containers have it.
 func (s Server) helo(from *mail.Address) string {
@@ -66,7 +67,7 @@ func (s Server) helo(from *mail.Address) string {
 }
 
 func heloOf(given, own, sender string) string {
-	if !strings.Contains(own, ".") || !hostName.MatchString(own) {
+	if !strings.Contains(own, ".") || !hostName().MatchString(own) {
 		own = sender
 	}
 	return cmp.Or(given, own)
@@ -87,7 +88,7 @@ func (s Server) Problems(where string) (list []error) {
 		where, s.Auth, strings.ToLower(fmt.Sprint(logins)))
 	say(s.Auth != "" && s.Password == "", "%s.auth: it needs user and password", "%s.auth: precisa de user e password",
 		where)
-	say(s.Helo != "" && !hostName.MatchString(s.Helo),
+	say(s.Helo != "" && !hostName().MatchString(s.Helo),
 		"%s.helo = %q: a host's name, such as bastion.example.com",
 		"%s.helo = %q: o nome de uma máquina, como bastion.example.com", where, s.Helo)
 	say(s.User != "" && s.TLS == Plain,

@@ -4,9 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 
@@ -129,7 +130,7 @@ func (s *Statement) findUnrestored(ctx context.Context, work transactionWork, st
 	return deleted.without(inserted[0], changing), err
 }
 
-var beginsWithDate = regexp.MustCompile(`^\d{4}-\d\d-\d\d`)
+var beginsWithDate = lazy.Regexp(`^\d{4}-\d\d-\d\d`)
 
 // changingColumns returns the columns that differ between two trials, or that the clock has set.
 func changingColumns(inserted [2][]gjson.Result, clock []gjson.Result, readsClock bool) map[string]bool {
@@ -138,7 +139,7 @@ func changingColumns(inserted [2][]gjson.Result, clock []gjson.Result, readsCloc
 		again := inserted[1][at].Map()
 		for column, value := range row.Map() {
 			isNow := slices.ContainsFunc(clock, func(now gjson.Result) bool { return now.Raw == value.Raw })
-			if isNow || value.Raw != again[column].Raw || (readsClock && beginsWithDate.MatchString(value.Str)) {
+			if isNow || value.Raw != again[column].Raw || (readsClock && beginsWithDate().MatchString(value.Str)) {
 				changing[column] = true
 			}
 		}

@@ -4,8 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"slices"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -66,7 +67,7 @@ func readOriginOfID(ctx context.Context, tx pgx.Tx, fields []pgconn.FieldDescrip
 }
 
 // numberOfPartition is what a plan adds to the alias of a table for each of its partitions.
-var numberOfPartition = regexp.MustCompile(`_[0-9]+$`)
+var numberOfPartition = lazy.Regexp(`_[0-9]+$`)
 
 // originInPlan takes the place of the id among the columns.
 func originInPlan(plan teamsql.Step, at int) (origin originOfID) {
@@ -89,7 +90,7 @@ func originInPlan(plan teamsql.Step, at int) (origin originOfID) {
 	}
 	// A plan over one table leaves the alias out.
 	for step := range plan.All() {
-		for _, alias := range []string{step.Alias, numberOfPartition.ReplaceAllString(step.Alias, "")} {
+		for _, alias := range []string{step.Alias, numberOfPartition().ReplaceAllString(step.Alias, "")} {
 			isSource := len(aliases) == 0 || slices.Equal(aliases, []string{alias})
 			if step.Relation != "" && isSource && origin.table == "" {
 				origin = originOfID{

@@ -3,9 +3,10 @@ package statement
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/jackc/pgx/v5"
 
@@ -59,8 +60,8 @@ const reachedCodeSQL = `
 	select pg_get_ruledef(oid) from reached join pg_rewrite on ev_class = relation`
 
 var (
-	anyWord       = regexp.MustCompile(`[\pL_][\pL\pN_$]*`)
-	anyQuotedName = regexp.MustCompile(`"([^"]+)"`)
+	anyWord       = lazy.Regexp(`[\pL_][\pL\pN_$]*`)
+	anyQuotedName = lazy.Regexp(`"([^"]+)"`)
 )
 
 // needsOwnTransaction reports whether some code has one of the [transactionWords], or changes a setting.
@@ -118,10 +119,10 @@ func hasSetCommand(code string) bool {
 
 // possibleNames takes the text of a function in any language, so it cannot use the lexer.
 func possibleNames(code string) (names []string) {
-	for _, word := range anyWord.FindAllString(code, -1) {
+	for _, word := range anyWord().FindAllString(code, -1) {
 		names = append(names, word, strings.ToLower(word))
 	}
-	for _, quoted := range anyQuotedName.FindAllStringSubmatch(code, -1) {
+	for _, quoted := range anyQuotedName().FindAllStringSubmatch(code, -1) {
 		names = append(names, quoted[1])
 	}
 	return names

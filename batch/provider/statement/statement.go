@@ -6,11 +6,12 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 
@@ -61,7 +62,7 @@ type parameter struct {
 var (
 	firstWords = []string{"insert", "update", "delete", "merge", "select", "with"}
 	// ofEarlierEffect matches the names that come from [ledger.Effect.Context].
-	ofEarlierEffect = regexp.MustCompile(`^(original|after)_(key|answer|receipt)$`)
+	ofEarlierEffect = lazy.Regexp(`^(original|after)_(key|answer|receipt)$`)
 
 	errNoStatement = bilingual.New(
 		"write one insert, update, delete, merge, or select of a function, with parameters such as @account",
@@ -79,7 +80,7 @@ func Parse(text string, ofSteps ...string) (*Statement, error) {
 	s.sql = teamsql.Number(teamsql.Trim(text), func(use teamsql.Use) int {
 		first, _, _ := strings.Cut(use.Name, ".")
 		s.parameters = append(s.parameters, parameter{
-			name: use.Name, earlier: ofEarlierEffect.FindString(first), ofStep: slices.Contains(ofSteps, first),
+			name: use.Name, earlier: ofEarlierEffect().FindString(first), ofStep: slices.Contains(ofSteps, first),
 			mayNull: use.OpensCoalesce, isCompared: use.IsCompared, gluedTo: use.GluedTo,
 		})
 		return len(s.parameters)

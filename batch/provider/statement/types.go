@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 
+	"reprise.dev/reprise/schema/lazy"
+
 	"github.com/jackc/pgerrcode"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -105,12 +107,12 @@ func (p *parser) takes(ctx context.Context, sql string, givenTypes ...uint32) bo
 	return p.refusal == nil
 }
 
-var namedNumber = regexp.MustCompile(`\$(\d+)`)
+var namedNumber = lazy.Regexp(`\$(\d+)`)
 
 // untypedParameter returns the index of the parameter for which the last refusal has found no type, or -1.
 func (p *parser) untypedParameter() int {
 	said := teamsql.Reply(p.refusal)
-	named := namedNumber.FindStringSubmatch(said.Message)
+	named := namedNumber().FindStringSubmatch(said.Message)
 	if said.Code != pgerrcode.IndeterminateDatatype || named == nil {
 		return -1
 	}

@@ -2,19 +2,20 @@
 package addresses
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 )
 
 // addressText matches a mail address, an international phone number or an IBAN.
-var addressText = regexp.MustCompile(
+var addressText = lazy.Regexp(
 	`^(.*<)?[^@\s]+@[^@\s]+$|^(\w+:)?\+[0-9][0-9 ()-]{6,}$|^[A-Z]{2}[0-9]{2}[A-Z0-9 ]{11,}$`)
 
 // senderName matches the names of members that say where a message comes from.
-var senderName = regexp.MustCompile(`(?i)^(from|sender|reply_?to|remetente)`)
+var senderName = lazy.Regexp(`(?i)^(from|sender|reply_?to|remetente)`)
 
 // In returns the addresses in a content, each once.
 func In(content []byte) []string { return appendAddresses(nil, gjson.ParseBytes(content)) }
@@ -22,7 +23,7 @@ func In(content []byte) []string { return appendAddresses(nil, gjson.ParseBytes(
 func appendAddresses(found []string, value gjson.Result) []string {
 	if value.Type == gjson.JSON {
 		value.ForEach(func(name, inner gjson.Result) bool {
-			if more := appendAddresses(found, inner); len(more) > len(found) && !senderName.MatchString(name.Str) {
+			if more := appendAddresses(found, inner); len(more) > len(found) && !senderName().MatchString(name.Str) {
 				found = more
 			}
 			return true
@@ -39,5 +40,5 @@ func isAddress(text string) bool {
 	const shortestIBAN = 15
 	// The pattern is slow, and most texts cannot match it.
 	mayMatch := strings.ContainsAny(text, "@+") || (len(text) >= shortestIBAN && text[2] <= '9')
-	return mayMatch && addressText.MatchString(text)
+	return mayMatch && addressText().MatchString(text)
 }

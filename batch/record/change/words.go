@@ -1,9 +1,10 @@
 package change
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record/trust"
@@ -38,12 +39,12 @@ func (c Change) Headline() message.Message {
 }
 
 // wholeCommit matches the full name of a commit in Git.
-var wholeCommit = regexp.MustCompile(`^[0-9a-f]{40,}$`)
+var wholeCommit = lazy.Regexp(`^[0-9a-f]{40,}$`)
 
 // ShortVersion returns a stated version as people cite it.
 func ShortVersion(stated string) string {
 	const usualDigits = 12
-	if wholeCommit.MatchString(stated) {
+	if wholeCommit().MatchString(stated) {
 		return stated[:usualDigits]
 	}
 	return stated

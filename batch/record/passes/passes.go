@@ -114,9 +114,9 @@ func Begin(ctx context.Context, pool *pgxpool.Pool, host string, p *Pass) error 
 }
 
 // End records the end of a host's pass, unless a newer one has begun. failure may be nil.
-func End(ctx context.Context, pool *pgxpool.Pool, host string, failure error) error {
+func End(ctx context.Context, q db.Querier, host string, failure error) error {
 	text, coded := message.Of(failure).Columns()
-	if _, err := pool.Exec(ctx, endSQL, pgx.QueryExecModeExec, host, text, coded); err != nil {
+	if err := db.Exec(ctx, q, endSQL, host, text, coded); err != nil {
 		return fmt.Errorf("record the end of the pass: %w", err)
 	}
 	return nil

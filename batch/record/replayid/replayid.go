@@ -3,15 +3,16 @@ package replayid
 
 import (
 	"context"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/record"
 )
 
-var numbered = regexp.MustCompile(`\.[0-9]+$`)
+var numbered = lazy.Regexp(`\.[0-9]+$`)
 
 const (
 	// An id also counts as taken while the rows of a removed simulation are being cleared.
@@ -24,7 +25,7 @@ const (
 )
 
 // SeriesOf returns the name of the night or deploy to which a simulation belongs. A repeat has that name, and a number.
-func SeriesOf(simulation string) string { return numbered.ReplaceAllString(simulation, "") }
+func SeriesOf(simulation string) string { return numbered().ReplaceAllString(simulation, "") }
 
 // Free returns an id that no replay has: the given one, or one of those that follow it.
 func Free(ctx context.Context, q db.Querier, id string) (string, error) {
@@ -39,11 +40,11 @@ func Free(ctx context.Context, q db.Querier, id string) (string, error) {
 // After returns an id with the next number. A simulation that replaces another is named so, and never by a lower number
 // that has become free, because somebody may be about to approve the one that they saw under that name.
 func After(id string) string {
-	number, err := strconv.ParseInt(strings.TrimPrefix(numbered.FindString(id), "."), 10, 32)
+	number, err := strconv.ParseInt(strings.TrimPrefix(numbered().FindString(id), "."), 10, 32)
 	if err != nil {
 		number = 1
 	}
-	return WithNumber(numbered.ReplaceAllString(id, ""), int(number)+1)
+	return WithNumber(numbered().ReplaceAllString(id, ""), int(number)+1)
 }
 
 // WithNumber appends a number to an id, and shortens the id if it would get too long.
@@ -57,7 +58,7 @@ func WithNumber(id string, number int) string {
 // simulation has it. A second apply of the check "monday.2" is named like the first one of "monday.3", and an approval
 // under that name would only return the other check's apply.
 func OfApply(ctx context.Context, q db.Querier, simulation, id string) (string, error) {
-	base := numbered.ReplaceAllString(id, "")
+	base := numbered().ReplaceAllString(id, "")
 	for number := 2; ; number++ {
 		var isOfOther bool
 		if err := q.QueryRow(ctx, isOfOtherSQL, id, simulation).Scan(&isOfOther); err != nil || !isOfOther {

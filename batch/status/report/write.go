@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"sync"
 	"unicode/utf8"
 
 	"reprise.dev/reprise/batch/base/export"
@@ -26,12 +27,14 @@ const (
 //go:embed report.html
 var page string
 
-var pages = template.Must(template.New("report").Funcs(template.FuncMap{
-	"labelRight": func(b bar) bool { return b.X > plane/2 }, // labels go to the side with more room
-	"shares":     func() []string { return []string{"100%", "50%"} },
-	"share":      func(i, height int) int { return height / 2 * i },
-	"add":        func(a, b float64) float64 { return a + b },
-}).Parse(page))
+var pages = sync.OnceValue(func() *template.Template {
+	return template.Must(template.New("report").Funcs(template.FuncMap{
+		"labelRight": func(b bar) bool { return b.X > plane/2 }, // labels go to the side with more room
+		"shares":     func() []string { return []string{"100%", "50%"} },
+		"share":      func(i, height int) int { return height / 2 * i },
+		"add":        func(a, b float64) float64 { return a + b },
+	}).Parse(page))
+})
 
 // Write writes the report.
 func (r Report) Write(to io.Writer, f Format) error {
@@ -39,7 +42,7 @@ func (r Report) Write(to io.Writer, f Format) error {
 	case JSON:
 		return export.NewIndented(to).Encode(r)
 	case HTML:
-		return pages.Execute(to, r.document())
+		return pages().Execute(to, r.document())
 	case Text:
 		_, err := io.WriteString(to, r.document().text())
 		return err

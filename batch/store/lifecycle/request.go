@@ -4,15 +4,16 @@ import (
 	"cmp"
 	"fmt"
 	"hash/crc32"
-	"regexp"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
-var idPattern = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._:-]{0,99}$`)
+var idPattern = lazy.Regexp(`^[A-Za-z0-9][A-Za-z0-9._:-]{0,99}$`)
 
 // CompleteRequest fills in the defaults of a request and refuses invalid ones. It leaves an open number of partitions
 // open, because the plan may then choose one.
@@ -58,7 +59,7 @@ func requestFaults(request record.Request) (wrong []message.Message) {
 		}
 	}
 	scope := request.Scope
-	say(!idPattern.MatchString(request.ID), message.BadID(request.ID))
+	say(!idPattern().MatchString(request.ID), message.BadID(request.ID))
 	say(request.ID == ledger.Live, message.LiveID(request.ID))
 	say(request.Mode != record.Simulate && request.Mode != record.Apply, message.BadMode(string(request.Mode)))
 	say(request.Partitions < 0 || request.Partitions > 4096, message.BadPartitions(request.Partitions))

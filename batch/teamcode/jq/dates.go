@@ -1,8 +1,9 @@
 package jq
 
 import (
-	"regexp"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/itchyny/timefmt-go"
 
@@ -19,7 +20,7 @@ def _strptime($format): strptime($format);
 def strptime($format): _known_zone($format) | _strptime($format);
 .`
 
-var hasOffset = regexp.MustCompile(`%:*z`)
+var hasOffset = lazy.Regexp(`%:*z`)
 
 // knownZone passes its input on, unless that is a time with only the abbreviation of a zone, such as EST. Several zones
 // share one abbreviation, and gojq takes those that the host does not know for UTC.
@@ -28,7 +29,7 @@ func knownZone(v any, args []any) any {
 	format, _ := args[0].(string)
 	t, err := timefmt.ParseInLocation(text, format, time.UTC)
 	name, _ := t.Zone()
-	if err != nil || name == "" || name == "UTC" || name == "GMT" || hasOffset.MatchString(format) {
+	if err != nil || name == "" || name == "UTC" || name == "GMT" || hasOffset().MatchString(format) {
 		return v // strptime reports what it cannot read
 	}
 	return bilingual.Errorf(

@@ -3,8 +3,9 @@ package jq
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/itchyny/gojq"
 )
@@ -84,14 +85,14 @@ func checkFormat(name string) error {
 }
 
 // notDefined matches the compiler's error for an unknown word.
-var notDefined = regexp.MustCompile(`^\w+ not defined: (@?\$?\w+)`)
+var notDefined = lazy.Regexp(`^\w+ not defined: (@?\$?\w+)`)
 
 func wordOf(err error) string {
 	var i impureError
 	if errors.As(err, &i) {
 		return i.word
 	}
-	if m := notDefined.FindStringSubmatch(err.Error()); m != nil {
+	if m := notDefined().FindStringSubmatch(err.Error()); m != nil {
 		return m[1]
 	}
 	return ""

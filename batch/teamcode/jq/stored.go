@@ -2,10 +2,11 @@ package jq
 
 import (
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/itchyny/gojq"
 )
@@ -141,8 +142,8 @@ func hasComma(tree any) bool {
 }
 
 var (
-	fractionOfSecond = regexp.MustCompile(`%[-_^#0-9]*f`)
-	namedGroup       = regexp.MustCompile(`\(\?P?<(\w+)>`)
+	fractionOfSecond = lazy.Regexp(`%[-_^#0-9]*f`)
+	namedGroup       = lazy.Regexp(`\(\?P?<(\w+)>`)
 )
 
 // hasCorrectedText finds "%f", whose fraction was cut instead of rounded, and a regular expression with two groups of
@@ -153,11 +154,11 @@ func hasCorrectedText(query *gojq.Query) bool {
 	})
 	return slices.ContainsFunc(nodesOf[gojq.String](query), func(text *gojq.String) bool {
 		var groups []string
-		for _, found := range namedGroup.FindAllStringSubmatch(text.Str, -1) {
+		for _, found := range namedGroup().FindAllStringSubmatch(text.Str, -1) {
 			groups = append(groups, found[1])
 		}
 		slices.Sort(groups)
-		return len(slices.Compact(groups)) < len(groups) || (formatsTimes && fractionOfSecond.MatchString(text.Str))
+		return len(slices.Compact(groups)) < len(groups) || (formatsTimes && fractionOfSecond().MatchString(text.Str))
 	})
 }
 

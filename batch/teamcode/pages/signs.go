@@ -4,10 +4,11 @@ package pages
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/teamcode/jq"
 )
@@ -18,18 +19,18 @@ import (
 // These patterns match a member's name in small letters, without "_" and "-".
 var (
 	// A flag is true on every page but the last.
-	moreFlagName = regexp.MustCompile(
+	moreFlagName = lazy.Regexp(
 		`^((has(more|next)|more)(pages?|items|results|records|itemsincollection)?|(is)?truncated)$`)
-	nextPageName = regexp.MustCompile(`^(next|cursor|after|continue|continuation(token)?|lastevaluatedkey|` +
+	nextPageName = lazy.Regexp(`^(next|cursor|after|continue|continuation(token)?|lastevaluatedkey|` +
 		`(@odata\.)?next(page|records)?(page|cursor|token|url|uri|link|offset|marker|key|number))$`)
-	pageCountName = regexp.MustCompile(`^(totalpages|pages?(count|total)|lastpage|pages|quantidadedepaginas)$`)
-	itemCountName = regexp.MustCompile(
+	pageCountName = lazy.Regexp(`^(totalpages|pages?(count|total)|lastpage|pages|quantidadedepaginas)$`)
+	itemCountName = lazy.Regexp(
 		`^(total(count|items|size|results|entries|elements|records|numinresultset)|(items|results|records)total)$`)
 	// An order has a total too, so these names do not count in or under an object with an id or a currency.
-	vagueCountName = regexp.MustCompile(`^(total|count)$`)
+	vagueCountName = lazy.Regexp(`^(total|count)$`)
 	// An envelope speaks of the list beside it, even if it has a list of its own, such as one of links.
-	envelopeName   = regexp.MustCompile(`meta|^pag`)
-	pageNumberName = regexp.MustCompile(`^(current)?page(number)?$`)
+	envelopeName   = lazy.Regexp(`meta|^pag`)
+	pageNumberName = lazy.Regexp(`^(current)?page(number)?$`)
 )
 
 var nameSeparators = strings.NewReplacer("_", "", "-", "")
@@ -66,13 +67,13 @@ func (s *signs) searchObject(place string, object map[string]any, mayHaveMoney b
 		name := foldedName(member)
 		value := object[member]
 		inner := place + "." + member
-		mayLeadOn := nextPageName.MatchString(name) || (name == "offset" && isToken(value))
+		mayLeadOn := nextPageName().MatchString(name) || (name == "offset" && isToken(value))
 		number, isNumber := numberIn(value)
 		switch {
-		case moreFlagName.MatchString(name) && value == false:
+		case moreFlagName().MatchString(name) && value == false:
 			// A page that was not truncated need not be the last.
 			s.isLast = s.isLast || !strings.HasSuffix(name, "truncated")
-		case moreFlagName.MatchString(name) && isFilled(value):
+		case moreFlagName().MatchString(name) && isFilled(value):
 			s.trueFlags = append(s.trueFlags, inner)
 		case mayLeadOn && (!isFilled(value) || textOf(value) == textOf(object["self"])):
 			s.hasEmptyLink = true
@@ -80,23 +81,23 @@ func (s *signs) searchObject(place string, object map[string]any, mayHaveMoney b
 			s.hasEndlessLink = true
 		case mayLeadOn, name == "links" && strings.Contains(textOf(value), `"rel":"next"`):
 			s.links = append(s.links, inner)
-		case isNumber && (!vagueCountName.MatchString(name) || !mayHaveMoney):
+		case isNumber && (!vagueCountName().MatchString(name) || !mayHaveMoney):
 			s.noteNumber(inner, name, number)
 		case isEnvelope(name, value):
-			s.searchObject(inner, value.(map[string]any), mayHaveMoney && !envelopeName.MatchString(name))
+			s.searchObject(inner, value.(map[string]any), mayHaveMoney && !envelopeName().MatchString(name))
 		}
 	}
 }
 
 func (s *signs) noteNumber(place, name string, number int) {
-	isTotal := itemCountName.MatchString(name) || name == "total"
+	isTotal := itemCountName().MatchString(name) || name == "total"
 	switch {
-	case pageNumberName.MatchString(name):
+	case pageNumberName().MatchString(name):
 		s.page = number
-	case pageCountName.MatchString(name) && number > 1:
+	case pageCountName().MatchString(name) && number > 1:
 		s.pageCount = number
 		s.counts = append(s.counts, place)
-	case pageCountName.MatchString(name) && number == 1, isTotal && number == s.items:
+	case pageCountName().MatchString(name) && number == 1, isTotal && number == s.items:
 		s.isLast = true
 	case (isTotal || name == "count") && number > s.items:
 		s.counts = append(s.counts, place)
@@ -113,7 +114,7 @@ func isEnvelope(name string, value any) bool {
 	if _, hasID := object["id"]; !isObject || hasID {
 		return false
 	}
-	return envelopeName.MatchString(name) || longestListIn(object) == noList
+	return envelopeName().MatchString(name) || longestListIn(object) == noList
 }
 
 // isToken reports whether a value is a text other than a number. Such an offset is that of the next page, not of this.
@@ -143,7 +144,7 @@ func isFilled(value any) bool {
 	return !slices.Contains([]string{`null`, `false`, `""`, `0`, `{}`, `[]`}, textOf(value))
 }
 
-var linkHeader = regexp.MustCompile(`<([^>]*)>[^,<]*?\brel="?(\w+)`)
+var linkHeader = lazy.Regexp(`<([^>]*)>[^,<]*?\brel="?(\w+)`)
 
 // searchHeaders notes the signs in an answer's headers. SendGrid's only page names itself as the next one.
 func (s *signs) searchHeaders(headers map[string]any) {
@@ -151,12 +152,12 @@ func (s *signs) searchHeaders(headers map[string]any) {
 		value, _ := headers[header].(string)
 		name := foldedName(strings.TrimPrefix(strings.TrimPrefix(header, "x-"), "wp-"))
 		targets := map[string]string{}
-		for _, link := range linkHeader.FindAllStringSubmatch(value, -1) {
+		for _, link := range linkHeader().FindAllStringSubmatch(value, -1) {
 			targets[link[2]] = link[1]
 		}
 		next, hasNext := targets["next"]
 		leadsOn := name == "link" && hasNext && next != targets["first"] && next != targets["self"]
-		if leadsOn || (nextPageName.MatchString(name) && value != "") {
+		if leadsOn || (nextPageName().MatchString(name) && value != "") {
 			s.links = append(s.links, ".headers."+header)
 		} else if number, isNumber := numberIn(value); isNumber && name != "count" {
 			s.noteNumber(".headers."+header, name, number)

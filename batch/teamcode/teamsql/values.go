@@ -4,9 +4,10 @@ import (
 	"context"
 	"fmt"
 	"math/big"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgtype"
@@ -82,8 +83,8 @@ func (b *Binder) Texts(ctx context.Context, oids []uint32, values []gjson.Result
 
 // A point before exactly three digits may separate thousands, so such a string is left to the locale.
 var (
-	decimalAmount = regexp.MustCompile(`^-?[0-9]+\.([0-9]{1,2}|[0-9]{4,})$`)
-	shortExponent = regexp.MustCompile(`^[-0-9.]+([eE][-+]?[0-9]{1,2})?$`)
+	decimalAmount = lazy.Regexp(`^-?[0-9]+\.([0-9]{1,2}|[0-9]{4,})$`)
+	shortExponent = lazy.Regexp(`^[-0-9.]+([eE][-+]?[0-9]{1,2})?$`)
 )
 
 func (b *Binder) textOf(ctx context.Context, wanted parameterType, value gjson.Result) (string, error) {
@@ -95,13 +96,13 @@ func (b *Binder) textOf(ctx context.Context, wanted parameterType, value gjson.R
 		return hstoreOf(value), nil
 	case wanted.element != nil && value.IsArray():
 		return b.arrayOf(ctx, *wanted.element, value)
-	case wanted.oid == moneyOID && (isNumber || decimalAmount.MatchString(value.Str)):
+	case wanted.oid == moneyOID && (isNumber || decimalAmount().MatchString(value.Str)):
 		row, err := b.ask(ctx, `select $1::numeric::money`, Text(value))
 		if err != nil {
 			return "", err
 		}
 		return string(row[0]), nil
-	case wanted.isInteger() && isNumber && strings.ContainsAny(value.Raw, ".eE") && shortExponent.MatchString(value.Raw):
+	case wanted.isInteger() && isNumber && strings.ContainsAny(value.Raw, ".eE") && shortExponent().MatchString(value.Raw):
 		if exact, ok := new(big.Rat).SetString(value.Raw); ok && exact.IsInt() {
 			return exact.Num().String(), nil
 		}

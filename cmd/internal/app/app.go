@@ -53,9 +53,11 @@ type App struct {
 	Effects    *ledger.Ledger
 	Opened     *store.Store
 	Callees    map[string]*provider.Provider // of the engine
-	words      *text.Printer
-	Misuse     error // a wrong use of a command group
-	hasLeft    bool  // see [App.Leave]
+	// checked is the configuration whose SQL the database has accepted. A repair opens an engine for each replay.
+	checked *config.Config
+	words   *text.Printer
+	Misuse  error // a wrong use of a command group
+	hasLeft bool  // see [App.Leave]
 }
 
 func (a *App) Settings() (*config.Config, error) {
@@ -233,8 +235,11 @@ func (a *App) Engine(ctx context.Context) (*engine.Engine, error) {
 			most, a.Config.Run.Workers, least,
 		))
 	}
-	if err := errors.Join(a.Config.CheckRecipients(ctx, a.Pool), a.Config.CheckStatements(ctx, a.Pool)); err != nil {
-		return nil, exit.AsUsage(err)
+	if a.checked != a.Config {
+		if err := errors.Join(a.Config.CheckRecipients(ctx, a.Pool), a.Config.CheckStatements(ctx, a.Pool)); err != nil {
+			return nil, exit.AsUsage(err)
+		}
+		a.checked = a.Config
 	}
 	run := a.Config.Run
 	return engine.New(a.Pool, store, a.Effects, callable(providers), engine.Options{

@@ -1,16 +1,16 @@
 package console
 
 import (
-	"regexp"
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/shellword"
 )
 
-var plainWord = regexp.MustCompile(`^[\w./:@+,-]+$`)
+var plainWord = lazy.Regexp(`^[\w./:@+,-]+$`)
 
 // ShellWord quotes an argument of a command that the user may copy.
 func ShellWord(s string) string {
-	if plainWord.MatchString(s) {
+	if plainWord().MatchString(s) {
 		return s
 	}
 	return shellword.Quote(s)

@@ -4,10 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/spf13/cobra"
 
@@ -65,7 +66,7 @@ func (m *Match) Options(files []string) (o match.Options, err error) {
 }
 
 // quotedWord matches an argument that may have spaces between quotes.
-var quotedWord = regexp.MustCompile(`(?:"[^"]*"|'[^']*'|\S)+`)
+var quotedWord = lazy.Regexp(`(?:"[^"]*"|'[^']*'|\S)+`)
 
 // typedFiles returns the whole text as one path, which may have spaces, unless each of its words is a file. No shell is
 // there to expand a tilde.
@@ -82,7 +83,7 @@ func typedFiles(typed string) []string {
 		return err != nil
 	}
 	var paths []string
-	for _, word := range quotedWord.FindAllString(typed, -1) {
+	for _, word := range quotedWord().FindAllString(typed, -1) {
 		paths = append(paths, pathOf(word))
 	}
 	if whole := pathOf(typed); paths == nil || !isMissing(whole) || slices.ContainsFunc(paths, isMissing) {
@@ -101,7 +102,7 @@ func ParseMatch(line string) (match.Options, error) {
 	var err error
 	if hasFlags {
 		var words []string
-		for _, word := range quotedWord.FindAllString("--"+rest, -1) {
+		for _, word := range quotedWord().FindAllString("--"+rest, -1) {
 			words = append(words, strings.NewReplacer(`"`, "", `'`, "").Replace(word))
 		}
 		err = c.Flags().Parse(words)

@@ -2,9 +2,10 @@ package help
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/cobra/doc"
@@ -34,9 +35,9 @@ func PrepareMan(p *text.Printer, c *cobra.Command) {
 	}
 }
 
-var markdownSign = regexp.MustCompile("[\\\\`*_{}\\[\\]()#+.!:|&<>~-]")
+var markdownSign = lazy.Regexp("[\\\\`*_{}\\[\\]()#+.!:|&<>~-]")
 
-func escapeMarkdown(plain string) string { return markdownSign.ReplaceAllString(plain, `\$0`) }
+func escapeMarkdown(plain string) string { return markdownSign().ReplaceAllString(plain, `\$0`) }
 
 // cobraWords pairs what Cobra writes, always in English, with what the page says instead.
 var cobraWords = map[string]bilingual.Text{

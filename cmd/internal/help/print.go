@@ -4,9 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -81,7 +82,7 @@ func fill(s string, known map[string]string) string {
 const width = 80
 
 // item matches the beginning of a list item: a name and its description.
-var item = regexp.MustCompile(`^  \S+ {2,}`)
+var item = lazy.Regexp(`^  \S+ {2,}`)
 
 func paragraphs(w io.Writer, description string) {
 	for line := range strings.Lines(description) {
@@ -91,7 +92,7 @@ func paragraphs(w io.Writer, description string) {
 
 // paragraph wraps a line of text. It keeps lines that begin with spaces: list items, and text to copy.
 func paragraph(w io.Writer, line string) {
-	begin := item.FindString(line)
+	begin := item().FindString(line)
 	if begin == "" && strings.HasPrefix(line, " ") || line == "" {
 		fmt.Fprintln(w, line)
 		return

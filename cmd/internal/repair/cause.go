@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 
+	"reprise.dev/reprise/schema/lazy"
+
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/text"
@@ -18,12 +20,12 @@ var (
 		"error.message", "message", "Message", "errors.0.message", "error", "errors.0", "detail", "title", "mensagem", "@this",
 	}
 	// particularWord is a number, an id or an address, by which the answers to two rows differ.
-	particularWord = regexp.MustCompile(`[^\s"]*[\d@][^\s"]*`)
-	mailAddress    = regexp.MustCompile(`[^\s"]*@[^\s"]*`)
-	dialled        = regexp.MustCompile(`^dial tcp( \S+)?: (connect: |lookup [^ ]+( on \S+)?: )?`)
-	statusEnd      = regexp.MustCompile(`^[^:]* [1-5]\d\d(: |$)`)
+	particularWord = lazy.Regexp(`[^\s"]*[\d@][^\s"]*`)
+	mailAddress    = lazy.Regexp(`[^\s"]*@[^\s"]*`)
+	dialled        = lazy.Regexp(`^dial tcp( \S+)?: (connect: |lookup [^ ]+( on \S+)?: )?`)
+	statusEnd      = lazy.Regexp(`^[^:]* [1-5]\d\d(: |$)`)
 	// markup is a tag of a gateway's error page, or the status with which such a page begins.
-	markup = regexp.MustCompile(`(?:</?[a-zA-Z!][^<>@]*>)+\s*(?:[45]\d\d\b)?`)
+	markup = lazy.Regexp(`(?:</?[a-zA-Z!][^<>@]*>)+\s*(?:[45]\d\d\b)?`)
 )
 
 const widestCause = 60
@@ -47,7 +49,7 @@ func CauseOfRefusal(result []byte) Cause {
 func CauseOf(stored []byte) Cause {
 	answer := gjson.ParseBytes(stored)
 	code := firstText(answer, placesOfCode)
-	words := markup.ReplaceAllString(firstText(answer, placesOfWords), " ")
+	words := markup().ReplaceAllString(firstText(answer, placesOfWords), " ")
 	switch ofProgram := answer.Get("motivo"); {
 	case ofProgram.Type == gjson.String:
 		return causeOfWords("", ofProgram.Str)
@@ -61,9 +63,9 @@ func CauseOf(stored []byte) Cause {
 
 // CauseOfError takes the stored error of a request that did not leave. Its address would part tenants that fail alike.
 func CauseOfError(stored string) Cause {
-	words := dialled.ReplaceAllString(strings.TrimPrefix(stored, "not sent: "), "")
+	words := dialled().ReplaceAllString(strings.TrimPrefix(stored, "not sent: "), "")
 	// An error says "answered 401" before it quotes the answer.
-	end := statusEnd.FindStringIndex(words)
+	end := statusEnd().FindStringIndex(words)
 	if end == nil {
 		return causeOfWords("", words)
 	}
@@ -80,7 +82,7 @@ func causeOfWords(code, words string) Cause {
 		said := strings.Fields(code + " " + hidden.ReplaceAllString(words, "…"))
 		return text.Truncate(text.CleanLine(strings.Join(said, " ")), widestCause)
 	}
-	return Cause{Exact: without(mailAddress), Blanked: without(particularWord)}
+	return Cause{Exact: without(mailAddress()), Blanked: without(particularWord())}
 }
 
 func firstText(answer gjson.Result, places []string) string {

@@ -2,9 +2,10 @@ package setup
 
 import (
 	"context"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/jackc/pgx/v5"
 
@@ -40,10 +41,10 @@ type referrer struct {
 }
 
 // ofLines matches the names of tables whose rows are parts of another. Payments refer to an order too, and are not.
-var ofLines = regexp.MustCompile(`(?i)(^|_|[a-z])(lines?|items?|itens|linhas?)($|_)`)
+var ofLines = lazy.Regexp(`(?i)(^|_|[a-z])(lines?|items?|itens|linhas?)($|_)`)
 
 // lineName matches the columns that usually tell lines apart.
-var lineName = regexp.MustCompile(`(?i)^(sku|(product|produto|item)(_?id)?|(line|linha)_?(no|nr|number|numero)?|position|posicao)$`)
+var lineName = lazy.Regexp(`(?i)^(sku|(product|produto|item)(_?id)?|(line|linha)_?(no|nr|number|numero)?|position|posicao)$`)
 
 // findChildren describes the named tables; without any, those that refer to the state and are called like lines.
 func (s *State) findChildren(ctx context.Context, q db.Querier, handler string, named []string) error {
@@ -53,7 +54,7 @@ func (s *State) findChildren(ctx context.Context, q db.Querier, handler string, 
 	}
 	tables := slices.Clone(named)
 	for _, r := range referrers {
-		if len(named) == 0 && ofLines.MatchString(r.Bare) {
+		if len(named) == 0 && ofLines().MatchString(r.Bare) {
 			tables = append(tables, r.Table)
 		}
 	}
@@ -81,10 +82,10 @@ func (s *State) hasChild(table string) bool {
 
 // words returns those of a table's name, without its schema.
 func words(table string) []string {
-	return strings.Split(name(camel.ReplaceAllString(table[strings.LastIndexByte(table, '.')+1:], "${1}_$2")), "-")
+	return strings.Split(name(camel().ReplaceAllString(table[strings.LastIndexByte(table, '.')+1:], "${1}_$2")), "-")
 }
 
-var camel = regexp.MustCompile(`([a-z])([A-Z])`)
+var camel = lazy.Regexp(`([a-z])([A-Z])`)
 
 func (s *State) addChild(ctx context.Context, q db.Querier, found state.Found, referrers []referrer) error {
 	c, thing := Child{Table: found.Name}, s.thing()
@@ -115,7 +116,7 @@ func (s *State) addChild(ctx context.Context, q db.Querier, found state.Found, r
 			c.Key = key
 		}
 	}
-	if i := slices.IndexFunc(c.Columns, lineName.MatchString); c.Key == nil && i >= 0 {
+	if i := slices.IndexFunc(c.Columns, lineName().MatchString); c.Key == nil && i >= 0 {
 		c.Key = []string{c.Columns[i]}
 		s.Notes = append(s.Notes, bilingual.Errorf("%s: only its name suggests that %s tells the rows of one key apart",
 			"%s: só o nome sugere que %s distingue as linhas de uma chave", c.Table, c.Columns[i]))

@@ -151,7 +151,7 @@ func (t *Table) Doubts() []mapping.Guess {
 
 // unconvincing reports whether a table may just as well be any other with a column of JSON.
 func (t *Table) unconvincing() bool {
-	return !ofEvents.MatchString(t.Bare) && slices.ContainsFunc(t.Columns, func(g mapping.Guess) bool {
+	return !ofEvents().MatchString(t.Bare) && slices.ContainsFunc(t.Columns, func(g mapping.Guess) bool {
 		return g.ByValues && g.Column != "ocorrido_em"
 	})
 }

@@ -3,9 +3,10 @@ package setup
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/state"
@@ -13,7 +14,7 @@ import (
 )
 
 // ofDeletion matches the names of columns and types that speak of a deletion.
-var ofDeletion = regexp.MustCompile(`(?i)delet|discard|remov|exclu[ií]d|apagad`)
+var ofDeletion = lazy.Regexp(`(?i)delet|discard|remov|exclu[ií]d|apagad`)
 
 // markIn returns the column whose marked rows the condition of an index leaves out; "" for any other condition.
 func (s *State) markIn(condition string) string {
@@ -53,7 +54,7 @@ func (s *State) findDeleted(ctx context.Context, q db.Querier, t *Table) error {
 }
 
 // numberedMark matches the names that speak only of the deletion: items_removed counts, and deleted_by is a user.
-var numberedMark = regexp.MustCompile(
+var numberedMark = lazy.Regexp(
 	`(?i)^(is|fl|flag|soft)?_?(deleted?|discarded|removed|exclu[ií]d[oa]|apagad[oa])_?(at|on|em|flag)?$`)
 
 // marksOnlySQL tests that a column has no other numbers than 0, 1, and times since 1970.
@@ -64,10 +65,10 @@ const marksOnlySQL = `
 func (s *State) namedMarks(ctx context.Context, q db.Querier) ([]state.FoundColumn, error) {
 	marks := s.columns(func(c state.FoundColumn) bool {
 		isMark := c.Kind == "boolean" || strings.HasPrefix(c.Kind, "timestamp") || c.Kind == "date"
-		return isMark && c.Undeleted() != nil && ofDeletion.MatchString(c.Name)
+		return isMark && c.Undeleted() != nil && ofDeletion().MatchString(c.Name)
 	})
 	for _, c := range s.found.Columns {
-		if !slices.Contains(wholeKinds, c.Kind) || !numberedMark.MatchString(c.Name) {
+		if !slices.Contains(wholeKinds, c.Kind) || !numberedMark().MatchString(c.Name) {
 			continue
 		}
 		var marksOnly bool
@@ -84,7 +85,7 @@ func (s *State) namedMarks(ctx context.Context, q db.Querier) ([]state.FoundColu
 
 // deletesThing reports whether a type tells that a whole thing was deleted, as OrderDeleted does and LineRemoved not.
 func (s *State) deletesThing(kind string) bool {
-	at := ofDeletion.FindStringIndex(kind)
+	at := ofDeletion().FindStringIndex(kind)
 	if at == nil {
 		return false
 	}

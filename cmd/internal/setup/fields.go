@@ -3,9 +3,10 @@ package setup
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/jackc/pgx/v5"
 
@@ -106,7 +107,7 @@ const timesSQL = `
 		bool_and(v.at = date_trunc('second', v.at)), v.i = any($2::int[]),
 		avg(extract(epoch from v.at)) filter (where isfinite(v.at)), v.i`
 
-var namesAnUpdate = regexp.MustCompile(`(?i)updat|modif|touch|edited|atualiz|alterad`)
+var namesAnUpdate = lazy.Regexp(`(?i)updat|modif|touch|edited|atualiz|alterad`)
 
 // times returns the columns that can be the time of an event, the likeliest first.
 func (l look) times(ctx context.Context, name string) (ranked fields, err error) {
@@ -123,7 +124,7 @@ func (l look) times(ctx context.Context, name string) (ranked fields, err error)
 	}
 	stamped, dated, ofUpdates := []int{}, []int{}, []int{}
 	for i, f := range timed {
-		if namesAnUpdate.MatchString(f.Name) {
+		if namesAnUpdate().MatchString(f.Name) {
 			ofUpdates = append(ofUpdates, i)
 		}
 		if f.Dated {

@@ -3,10 +3,11 @@ package setup
 import (
 	"context"
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/jackc/pgerrcode"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -92,15 +93,15 @@ func (h holdings) ungiven(ctx context.Context, q db.Querier, w way, columns []st
 }
 
 var (
-	referenceName = regexp.MustCompile(`(^|_)(id|ID)$|[a-z]I[Dd]$|^id_`)
-	label         = regexp.MustCompile(`^[\pL_ -]+$`)
+	referenceName = lazy.Regexp(`(^|_)(id|ID)$|[a-z]I[Dd]$|^id_`)
+	label         = lazy.Regexp(`^[\pL_ -]+$`)
 )
 
-func refers(column string) bool { return referenceName.MatchString(column) }
+func refers(column string) bool { return referenceName().MatchString(column) }
 
 // folded returns what all spellings of a name have in common.
 func folded(text string) string {
-	return strings.Join(word.FindAllString(strings.ToLower(text), -1), "")
+	return strings.Join(word().FindAllString(strings.ToLower(text), -1), "")
 }
 
 // gives judges a column by its filled cells.
@@ -123,7 +124,7 @@ func (h holdings) gives(c state.FoundColumn, cells []keyedRow) bool {
 	}
 	const mostLabels = 12
 	recur := len(labels) <= mostLabels && (len(labels) < len(cells) || len(cells) < fewestRows)
-	isStatus := recur && !slices.ContainsFunc(cells, func(cell keyedRow) bool { return !label.MatchString(cell.Value) })
+	isStatus := recur && !slices.ContainsFunc(cells, func(cell keyedRow) bool { return !label().MatchString(cell.Value) })
 	return held*2 >= len(cells) || isStatus
 }
 

@@ -1,10 +1,11 @@
 package setup
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 )
@@ -96,9 +97,9 @@ func (p *place) all(holds func(string) bool) bool {
 	return !slices.ContainsFunc(p.values, func(v string) bool { return v != "" && !holds(v) })
 }
 
-var dayInFront = regexp.MustCompile(`^\d{4}-\d\d-\d\d($|[T ]\d\d:)`)
+var dayInFront = lazy.Regexp(`^\d{4}-\d\d-\d\d($|[T ]\d\d:)`)
 
-func (p *place) timed() bool { return p.all(dayInFront.MatchString) }
+func (p *place) timed() bool { return p.all(dayInFront().MatchString) }
 
 // numbers returns the values if each event has a whole number; else nil.
 func (p *place) numbers() []int64 {

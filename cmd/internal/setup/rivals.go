@@ -3,9 +3,10 @@ package setup
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -48,7 +49,7 @@ func (x *trial) likeliestFirst() []*place {
 		switch {
 		case !p.nested:
 			return 0
-		case idOfPair.MatchString(p.path) || aboutEvent.MatchString(p.column):
+		case idOfPair().MatchString(p.path) || aboutEvent().MatchString(p.column):
 			return 1
 		}
 		return 2
@@ -183,7 +184,7 @@ func (r rival) opensBetter() *Remedy {
 // beginsAnew finds a type that begins a key, and comes again only under another value of the place.
 func (r rival) beginsAnew() *Remedy {
 	// A payload differs from event to event by its nature, so single events prove nothing there.
-	inPayload := r.other.nested && !aboutEvent.MatchString(r.other.column)
+	inPayload := r.other.nested && !aboutEvent().MatchString(r.other.column)
 	likeRequest := !r.shared() && !r.both.allOpened()
 	if r.splitKeys == 0 || likeRequest || (inPayload && !r.later.long()) {
 		return nil
@@ -209,16 +210,16 @@ func (r rival) beginsAnew() *Remedy {
 }
 
 var (
-	aboutEvent = regexp.MustCompile(`(?i)meta|header|context`)
-	idOfPair   = regexp.MustCompile(`(?i)_?(id|pk|key|uuid)$`)
-	kindOfPair = regexp.MustCompile(`(?i)_?(type|kind|class|name|tipo)$`)
+	aboutEvent = lazy.Regexp(`(?i)meta|header|context`)
+	idOfPair   = lazy.Regexp(`(?i)_?(id|pk|key|uuid)$`)
+	kindOfPair = lazy.Regexp(`(?i)_?(type|kind|class|name|tipo)$`)
 )
 
 // namesKinds finds a column that says of which kind a thing is. Each kind usually numbers its things from 1.
 func (r rival) namesKinds() *Remedy {
 	own := r.ownID()
-	paired := kindOfPair.MatchString(r.other.path) &&
-		kindOfPair.ReplaceAllString(r.other.path, "") == idOfPair.ReplaceAllString(own.path, "")
+	paired := kindOfPair().MatchString(r.other.path) &&
+		kindOfPair().ReplaceAllString(r.other.path, "") == idOfPair().ReplaceAllString(own.path, "")
 	if r.other.nested || !r.mayCollide() || (!paired && !r.sortsTypes()) {
 		return nil
 	}

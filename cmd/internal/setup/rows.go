@@ -39,7 +39,7 @@ func ForRepair(ctx context.Context, pool *pgxpool.Pool, r Relation, c Choice) (T
 		mapped = mapped || column != "id" && column != "ocorrido_em"
 	}
 	for _, t := range tables {
-		if mapped || t.Archive || t.Unfit == nil && (t.Columns == nil || ofEvents.MatchString(t.Bare)) {
+		if mapped || t.Archive || t.Unfit == nil && (t.Columns == nil || ofEvents().MatchString(t.Bare)) {
 			return t, nil
 		}
 	}
@@ -79,7 +79,7 @@ func (t *Table) inspectRows(ctx context.Context, tx pgx.Tx, chosen map[string]st
 	if t.Rows.concerns, err = l.doubtTime(ctx, times); err != nil {
 		return err
 	}
-	if chosen["ocorrido_em"] == "" && namesAnUpdate.MatchString(at.Name) {
+	if chosen["ocorrido_em"] == "" && namesAnUpdate().MatchString(at.Name) {
 		t.Notes = append(t.Notes, bilingual.Errorf(
 			"%s seems to be the time of the last update, so an edited row may lie outside the window of a repair; "+
 				"--column time=NAME names another",

@@ -4,10 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/tidwall/gjson"
@@ -149,7 +150,7 @@ func (t *Table) decode(ctx context.Context, documents [][]byte, mapping string, 
 }
 
 // identifier matches the members that jq takes without quotes.
-var identifier = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_]{0,39}$`)
+var identifier = lazy.Regexp(`^[A-Za-z][A-Za-z0-9_]{0,39}$`)
 
 func typesOf(rows []decode.Row) (types []Type) {
 	index := map[string]int{}
@@ -158,7 +159,7 @@ func typesOf(rows []decode.Row) (types []Type) {
 		if !known {
 			t := Type{Name: string(r.Kind), Example: string(r.ID)}
 			gjson.ParseBytes(r.Payload).ForEach(func(key, _ gjson.Result) bool {
-				if identifier.MatchString(key.Str) {
+				if identifier().MatchString(key.Str) {
 					t.Fields = append(t.Fields, key.Str)
 				}
 				return len(t.Fields) < mostFields

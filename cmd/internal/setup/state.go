@@ -4,10 +4,11 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/state"
@@ -44,10 +45,10 @@ type State struct {
 
 // Usual names of a state's columns, without case.
 var (
-	versionName = regexp.MustCompile(
+	versionName = lazy.Regexp(
 		`(?i)^_?((last|event|stream|aggregate|ultima)_?){0,2}(version|vers[aã]o(_?(do_?)?evento)?)$|^(last_?)?stream_?position$`)
-	touchedName = regexp.MustCompile(`(?i)^((last_?)?(updated|modified)(_?(at|on))?|(atualizad|alterad|modificad)[oa]_?em)$`)
-	measureName = regexp.MustCompile(`(?i)total|amount|balance|valor|saldo`)
+	touchedName = lazy.Regexp(`(?i)^((last_?)?(updated|modified)(_?(at|on))?|(atualizad|alterad|modificad)[oa]_?em)$`)
+	measureName = lazy.Regexp(`(?i)total|amount|balance|valor|saldo`)
 )
 
 // StateChoice is what the user has decided of a state.
@@ -93,7 +94,7 @@ func (t *Table) DescribeState(ctx context.Context, q db.Querier, c StateChoice) 
 // versionColumns returns the columns that may hold the version of a row's event.
 func (s *State) versionColumns() []state.FoundColumn {
 	return s.columns(func(c state.FoundColumn) bool {
-		return !s.inKey(c) && versionName.MatchString(c.Name) && slices.Contains(wholeKinds, c.Kind)
+		return !s.inKey(c) && versionName().MatchString(c.Name) && slices.Contains(wholeKinds, c.Kind)
 	})
 }
 
@@ -103,7 +104,7 @@ func (s *State) findColumns(ctx context.Context, q db.Querier) error {
 	for _, c := range s.found.Columns {
 		switch {
 		case s.inKey(c) || c.Name == s.Version || c.Name == s.Deleted:
-		case s.Touched == "" && touchedName.MatchString(c.Name) && strings.HasPrefix(c.Kind, "timestamp"):
+		case s.Touched == "" && touchedName().MatchString(c.Name) && strings.HasPrefix(c.Kind, "timestamp"):
 			s.Touched = c.Name
 		case s.canWrite(s.Table, c):
 			writable = append(writable, c)
@@ -116,7 +117,7 @@ func (s *State) findColumns(ctx context.Context, q db.Querier) error {
 	left, err := s.held.ungiven(ctx, q, s.way, writable)
 	s.Columns = s.without(s.Table, writable, left, false)
 	for _, c := range writable {
-		if s.Measure == "" && c.Measure && measureName.MatchString(c.Name) && slices.Contains(s.Columns, c.Name) {
+		if s.Measure == "" && c.Measure && measureName().MatchString(c.Name) && slices.Contains(s.Columns, c.Name) {
 			s.Measure = c.Name
 		}
 	}

@@ -18,9 +18,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -86,10 +87,10 @@ const relationsSQL = `
 	order by 1`
 
 // own matches those of Reprise's tables that could be taken for a team's.
-var own = regexp.MustCompile(`^(efeito_(aplicado|ocorrencia)|fonte_mensagem|mudanca(_dia)?|verificacao|reprocessamento.*)$`)
+var own = lazy.Regexp(`^(efeito_(aplicado|ocorrencia)|fonte_mensagem|mudanca(_dia)?|verificacao|reprocessamento.*)$`)
 
 // ofEvents matches the names that tables of events have.
-var ofEvents = regexp.MustCompile(`(?i)outbox|event|messag|mensage|saida|journal|watermill`)
+var ofEvents = lazy.Regexp(`(?i)outbox|event|messag|mensage|saida|journal|watermill`)
 
 // Survey returns the relations that may hold events, and the names of the others.
 func Survey(ctx context.Context, pool *pgxpool.Pool, c Choice, reading func(name string),
@@ -102,13 +103,13 @@ func Survey(ctx context.Context, pool *pgxpool.Pool, c Choice, reading func(name
 	if err != nil {
 		return nil, nil, err
 	}
-	all, err := db.Collect(ctx, pool, pgx.RowToStructByName[relation], relationsSQL, c.Table, queue, ofEvents.String())
+	all, err := db.Collect(ctx, pool, pgx.RowToStructByName[relation], relationsSQL, c.Table, queue, ofEvents().String())
 	if err != nil {
 		return nil, nil, err
 	}
 	migrated := slices.ContainsFunc(all, func(r relation) bool { return r.Bare == "reprise_migracao" })
 	all = slices.DeleteFunc(all, func(r relation) bool {
-		return migrated && c.Table == "" && own.MatchString(r.Bare) && !r.Archive
+		return migrated && c.Table == "" && own().MatchString(r.Bare) && !r.Archive
 	})
 	inspect := func(r relation) Table {
 		reading(r.Name)

@@ -2,9 +2,10 @@ package setup
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -47,7 +48,7 @@ func (x *trial) testKey(partsNamed bool) {
 }
 
 // lastWord splits a type into what it is about, and what happened to that.
-var lastWord = regexp.MustCompile(`^(.+?)[._: -]?(\p{Lu}\p{Ll}+|\p{Lu}+|\p{Ll}+)$`)
+var lastWord = lazy.Regexp(`^(.+?)[._: -]?(\p{Lu}\p{Ll}+|\p{Lu}+|\p{Ll}+)$`)
 
 // kindsInTypes notices things of several kinds under one number, where only the types name the kind: a key begins with
 // order.created, and has invoice.created later.
@@ -57,7 +58,7 @@ func (x *trial) kindsInTypes() error {
 	}
 	parts := map[string][]string{}
 	for _, t := range x.Types {
-		parts[t.Name] = lastWord.FindStringSubmatch(t.Name)
+		parts[t.Name] = lastWord().FindStringSubmatch(t.Name)
 	}
 	keys, first, second := 0, "", ""
 	for _, g := range x.byKey.groups {
@@ -151,9 +152,9 @@ func (x *trial) longest(related func(key, v string) bool) (best []*place) {
 func (x *trial) ownID() *place { return x.key[len(x.key)-1] }
 
 // mayCollide reports whether two things can get one id by chance, which they cannot with random ones.
-func (x *trial) mayCollide() bool { return !x.ownID().all(randomID.MatchString) }
+func (x *trial) mayCollide() bool { return !x.ownID().all(randomID().MatchString) }
 
-var randomID = regexp.MustCompile(`[0-9a-fA-F]{8}(-?[0-9a-fA-F]{4}){3}-?[0-9a-fA-F]{12}$|(^|[-_:])[0-9A-Za-z]{24,}$`)
+var randomID = lazy.Regexp(`[0-9a-fA-F]{8}(-?[0-9a-fA-F]{4}){3}-?[0-9a-fA-F]{12}$|(^|[-_:])[0-9A-Za-z]{24,}$`)
 
 // versionsCount reports whether the events' own versions show that each key is one history.
 func (x *trial) versionsCount() bool {
@@ -183,7 +184,7 @@ func (x *trial) keyOf(places []*place, evidence error) Remedy {
 // keyWith returns the remedy that adds some places to the key. The part with the fewest values comes first.
 func (x *trial) keyWith(more []*place, evidence error) Remedy {
 	places := slices.Concat(more, x.key)
-	if more[0].distinct() > x.ownID().distinct() && !more[0].all(randomID.MatchString) {
+	if more[0].distinct() > x.ownID().distinct() && !more[0].all(randomID().MatchString) {
 		places = slices.Concat(x.key, more)
 	}
 	return x.keyOf(places, evidence)
@@ -245,7 +246,7 @@ func (x *trial) withoutVersion(places []*place) (stream []*place, found bool) {
 	for i, p := range slices.Backward(places) {
 		rest, numbers := slices.Delete(slices.Clone(places), i, i+1), p.numbers()
 		isVersion := p.path == x.Column("versao").From
-		comesFirst := i == 0 && !versionName.MatchString(p.column) // an index begins with the stream
+		comesFirst := i == 0 && !versionName().MatchString(p.column) // an index begins with the stream
 		if numbers == nil || len(rest) == 0 || p.column == x.Cursor || comesFirst {
 			continue
 		}

@@ -1,9 +1,10 @@
 package setup
 
 import (
-	"regexp"
 	"slices"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/schema/bilingual"
@@ -19,7 +20,7 @@ const day = 24 * time.Hour
 
 // ofOccurrence matches the names which say that a time is the event's, where values cannot: it lies long before the row,
 // and no key has several events.
-var ofOccurrence = regexp.MustCompile(`(?i)(occur|happen|ocorr)[^.]*$`)
+var ofOccurrence = lazy.Regexp(`(?i)(occur|happen|ocorr)[^.]*$`)
 
 // otherTime is a time in nearly all rows, compared with the one that the events got.
 type otherTime struct {
@@ -67,7 +68,7 @@ func (x *trial) timeIn(p *place) (o otherTime, isTime bool) {
 
 // timeNear reads a time. A number since 1970 is one only within a year of the event's, since it may be anything else.
 func timeNear(text string, own time.Time) (at time.Time, read bool) {
-	if dayInFront.MatchString(text) {
+	if dayInFront().MatchString(text) {
 		instant, fault := value.ParseInstant([]byte(text), time.UTC)
 		return time.UnixMicro(instant.Micros), fault == nil
 	}
@@ -141,7 +142,7 @@ func (x *trial) tellsOccurrence(o otherTime) bool {
 		return false
 	}
 	risesWithEachEvent := rises > 0 && nearlyAll(rises, pairs)
-	return nearlyAll(events-o.longBefore, events) || risesWithEachEvent || ofOccurrence.MatchString(o.path)
+	return nearlyAll(events-o.longBefore, events) || risesWithEachEvent || ofOccurrence().MatchString(o.path)
 }
 
 // hasHours reports whether the time of day varies, as that of a date does not, however it is written.

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/schema/lazy"
+
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
@@ -148,13 +150,13 @@ func (w way) look(ctx context.Context, q db.Querier, keys []string, expression s
 }
 
 var (
-	anyUUID = regexp.MustCompile(`^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$`)
+	anyUUID = lazy.Regexp(`^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$`)
 	// forms has the types that a key can have, each with the texts that it can be asked for.
-	forms = map[string]*regexp.Regexp{
-		"smallint": regexp.MustCompile(`^0*[0-9]{1,4}$`), "integer": regexp.MustCompile(`^0*1?[0-9]{1,9}$`),
-		"bigint": regexp.MustCompile(`^0*[1-8]?[0-9]{1,18}$`), "uuid": anyUUID, "text": anyText, "character varying": anyText,
+	forms = map[string]func() *regexp.Regexp{
+		"smallint": lazy.Regexp(`^0*[0-9]{1,4}$`), "integer": lazy.Regexp(`^0*1?[0-9]{1,9}$`),
+		"bigint": lazy.Regexp(`^0*[1-8]?[0-9]{1,18}$`), "uuid": anyUUID, "text": anyText, "character varying": anyText,
 	}
-	anyText = regexp.MustCompile(`(?s).`)
+	anyText = lazy.Regexp(`(?s).`)
 )
 
 func canBeKey(c state.FoundColumn) bool { return forms[c.Kind] != nil && !c.Generated }
@@ -174,7 +176,7 @@ func (w way) split(key string) (parts []string) {
 			}
 			part, key = key[:end], key[end+len(w.separator):]
 		}
-		if !forms[c.Kind].MatchString(part) {
+		if !forms[c.Kind]().MatchString(part) {
 			return nil
 		}
 		parts = append(parts, part)
@@ -182,7 +184,7 @@ func (w way) split(key string) (parts []string) {
 	return parts
 }
 
-var prefixed = regexp.MustCompile(`^\pL[\pL_-]*?[-_:/#.]([0-9]|[0-9a-fA-F]{8}-)|^\pL[\pL_]*[-:/#.]`)
+var prefixed = lazy.Regexp(`^\pL[\pL_-]*?[-_:/#.]([0-9]|[0-9a-fA-F]{8}-)|^\pL[\pL_]*[-:/#.]`)
 
 // lookedUp is the number of keys that show which column has them.
 const lookedUp = 200
@@ -199,11 +201,11 @@ func rowKeys(events []sampled) map[string][]string {
 	}
 	for _, e := range slices.Backward(events) {
 		add("", e.key)
-		if m := prefixed.FindStringSubmatch(e.key); m != nil && !anyUUID.MatchString(e.key) {
+		if m := prefixed().FindStringSubmatch(e.key); m != nil && !anyUUID().MatchString(e.key) {
 			prefix := strings.TrimSuffix(m[0], m[1])
 			add(prefix, e.key[len(prefix):])
 		}
-		if kind, id, parted := strings.Cut(e.key, usualSeparator); parted && label.MatchString(kind) {
+		if kind, id, parted := strings.Cut(e.key, usualSeparator); parted && label().MatchString(kind) {
 			add(kind+usualSeparator, id)
 		}
 	}

@@ -8,10 +8,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"text/template"
 	"unicode"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/schema/bilingual"
@@ -182,7 +183,7 @@ func lines(s string) string {
 
 // key writes a name as a key of TOML, or of an object in jq.
 func key(name string) string {
-	if identifier.MatchString(name) {
+	if identifier().MatchString(name) {
 		return name
 	}
 	return quote(name)
@@ -197,9 +198,9 @@ func each(format string, names []string) string {
 	return strings.Join(parts, ", ")
 }
 
-var word = regexp.MustCompile(`[a-z0-9]+`)
+var word = lazy.Regexp(`[a-z0-9]+`)
 
 // name makes the name of a source and a handler from that of a table.
 func name(table string) string {
-	return cmp.Or(strings.Join(word.FindAllString(strings.ToLower(table), -1), "-"), "events")
+	return cmp.Or(strings.Join(word().FindAllString(strings.ToLower(table), -1), "-"), "events")
 }

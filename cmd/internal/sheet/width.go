@@ -2,8 +2,9 @@ package sheet
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/text"
 )
@@ -29,7 +30,7 @@ func (s Sheet) fitted(line string) string {
 }
 
 // shellWord matches one word of a command, with the spaces that its quotes have.
-var shellWord = regexp.MustCompile(`(?:'[^']*'|"[^"]*"|\\.|\S)+`)
+var shellWord = lazy.Regexp(`(?:'[^']*'|"[^"]*"|\\.|\S)+`)
 
 // PrintCommand prints a command to copy. It breaks a long one as a shell allows, and so never inside a word.
 func (s Sheet) PrintCommand(command string) {
@@ -37,7 +38,7 @@ func (s Sheet) PrintCommand(command string) {
 	line := "  $"
 	words := []string{command}
 	if s.Width > 0 {
-		words = shellWord.FindAllString(command, -1)
+		words = shellWord().FindAllString(command, -1)
 	}
 	for i, word := range words {
 		if i > 0 && text.Width(line+" "+word+continuation) > s.Width {

@@ -4,9 +4,10 @@ import (
 	"errors"
 	"maps"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"charm.land/bubbles/v2/key"
 
@@ -66,7 +67,7 @@ var fixed = []string{
 }
 
 // pressed is how the terminal's keys are called.
-var pressed = regexp.MustCompile(`^(.|(ctrl|alt)\+[a-z]|f([1-9]|1[0-2])|shift\+tab|tab|enter|esc|space|backspace|delete|` +
+var pressed = lazy.Regexp(`^(.|(ctrl|alt)\+[a-z]|f([1-9]|1[0-2])|shift\+tab|tab|enter|esc|space|backspace|delete|` +
 	`insert|up|down|left|right|home|end|pgup|pgdown)$`)
 
 // Rebind gives actions other keys, by the names of the map's fields, such as page_down. It refuses a key that does
@@ -86,7 +87,7 @@ func (m *Map) Rebind(by map[string][]string) error {
 		}
 		bound := slices.Clone(by[name])
 		for i, k := range bound {
-			if !pressed.MatchString(k) || k == "ctrl+c" {
+			if !pressed().MatchString(k) || k == "ctrl+c" {
 				say("keys.%s: %q is not a key; write it like P, ctrl+p, f5 or pgdown",
 					"keys.%s: %q não é uma tecla; escreva como P, ctrl+p, f5 ou pgdown", name, k)
 			}
@@ -151,13 +152,13 @@ func (m *Map) clashes() [][2]string {
 	return slices.Compact(all)
 }
 
-var words = regexp.MustCompile(`[A-Z]`)
+var words = lazy.Regexp(`[A-Z]`)
 
 // actions are the bindings that can have other keys, by name.
 func (m *Map) actions() map[string]*key.Binding {
 	all, v := map[string]*key.Binding{}, reflect.ValueOf(m).Elem()
 	for i := range v.NumField() {
-		name := words.ReplaceAllStringFunc(v.Type().Field(i).Name, func(s string) string { return "_" + strings.ToLower(s) })
+		name := words().ReplaceAllStringFunc(v.Type().Field(i).Name, func(s string) string { return "_" + strings.ToLower(s) })
 		if name = strings.TrimPrefix(name, "_"); !slices.Contains(fixed, name) {
 			all[name] = v.Field(i).Addr().Interface().(*key.Binding)
 		}

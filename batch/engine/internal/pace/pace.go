@@ -10,7 +10,6 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
 )
@@ -29,12 +28,17 @@ const insertSQL = `
 	insert into reprocessamento_ritmo (execucao_id, em, geracao, etapa, feitos, total, efeitos)
 	values ($1, $2, $3, $4, $5, $6, $7) on conflict (execucao_id, em) do nothing`
 
-// Record samples the running replays that are due. Several processes may call it concurrently.
-func Record(ctx context.Context, pool *pgxpool.Pool) error {
-	due, err := db.Collect(ctx, roundtrip.Unprepared(pool), pgx.RowTo[string], dueSQL)
+// Due returns the running replays that need a sample.
+func Due(ctx context.Context, q db.Querier) ([]string, error) {
+	due, err := db.Collect(ctx, q, pgx.RowTo[string], dueSQL)
 	if err != nil {
-		return fmt.Errorf("sample the progress: %w", err)
+		return nil, fmt.Errorf("sample the progress: %w", err)
 	}
+	return due, nil
+}
+
+// Record samples some replays. Several processes may call it concurrently.
+func Record(ctx context.Context, pool *pgxpool.Pool, due []string) error {
 	for _, id := range due {
 		var p record.Progress
 		err := db.Snapshot(ctx, pool, func(tx pgx.Tx) (err error) {

@@ -1,6 +1,7 @@
 package pace_test
 
 import (
+	"errors"
 	"testing"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
@@ -17,7 +18,8 @@ func TestRecord(t *testing.T) {
 	id := b.Replay(record.Simulate, 20).ID
 	record := func() int {
 		t.Helper()
-		if err := pace.Record(t.Context(), b.Pool); err != nil {
+		due, err := pace.Due(t.Context(), b.Pool)
+		if err := errors.Join(err, pace.Record(t.Context(), b.Pool, due)); err != nil {
 			t.Fatal(err)
 		}
 		samples, err := query.Samples(t.Context(), b.Pool, id, 0)

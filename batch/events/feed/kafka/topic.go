@@ -24,7 +24,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"net"
-	"regexp"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kversion"
@@ -56,8 +57,8 @@ var mechanisms = map[string]func(user, password string) sasl.Mechanism{
 }
 
 var (
-	topicName = regexp.MustCompile(`^[A-Za-z0-9._-]{1,249}$`)
-	address   = regexp.MustCompile(`^[^/@, ]+:[0-9]{1,5}$`)
+	topicName = lazy.Regexp(`^[A-Za-z0-9._-]{1,249}$`)
+	address   = lazy.Regexp(`^[^/@, ]+:[0-9]{1,5}$`)
 )
 
 // Problems lists the faults of the settings, without reading a secret.
@@ -70,10 +71,10 @@ func (t Topic) Problems() (problems []error) {
 	reachable := len(t.Brokers) > 0
 	for _, broker := range t.Brokers {
 		_, _, err := net.SplitHostPort(broker)
-		reachable = reachable && err == nil && address.MatchString(broker)
+		reachable = reachable && err == nil && address().MatchString(broker)
 	}
 	check(reachable, `brokers: give a list of "host:port"`, `brokers: indique uma lista de "host:porta"`)
-	check(topicName.MatchString(t.Name),
+	check(topicName().MatchString(t.Name),
 		"topic: give one name of letters, digits, '.', '_' and '-'",
 		"topic: indique um nome de letras, dígitos, '.', '_' e '-'")
 	check(t.TLS || t.CA == "" && t.ClientCertificate == "",

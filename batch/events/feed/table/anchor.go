@@ -3,8 +3,9 @@ package table
 import (
 	"crypto/sha256"
 	"fmt"
-	"regexp"
 	"slices"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 )
@@ -16,7 +17,7 @@ var (
 	payloads = []string{"payload", "data", "body"}
 	lasting  = slices.Concat(names, payloads, []string{"created_at"})
 
-	timestamp = regexp.MustCompile(`^\d{4}-\d\d-\d\dT\d\d:`)
+	timestamp = lazy.Regexp(`^\d{4}-\d\d-\d\dT\d\d:`)
 )
 
 // anchor has digests of the columns of a row that tell one event from another, and of its times.
@@ -25,7 +26,7 @@ type anchor map[string]string
 func anchorOf(row []byte) anchor {
 	a := anchor{}
 	gjson.ParseBytes(row).ForEach(func(name, v gjson.Result) bool {
-		if v.Type != gjson.Null && (slices.Contains(lasting, name.Str) || timestamp.MatchString(v.Str)) {
+		if v.Type != gjson.Null && (slices.Contains(lasting, name.Str) || timestamp().MatchString(v.Str)) {
 			a[name.Str] = fmt.Sprintf("%.8x", sha256.Sum256([]byte(v.String())))
 		}
 		return true

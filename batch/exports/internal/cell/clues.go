@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	"reprise.dev/reprise/schema/lazy"
+
 	"reprise.dev/reprise/batch/base/money"
 
 	"github.com/cespare/xxhash/v2"
@@ -37,8 +39,8 @@ const (
 )
 
 var (
-	addressForm = lazily(`[^\s<>,;:|"'()\[\]]+@[\pL\pN.-]+`)
-	prefixForm  = lazily(`^(?:\pL+ ?[:_#-]+ ?(\S+|[+(\d][\d ().-]+)|\pL+ ?(\d{3,}))$`)
+	addressForm = lazy.Regexp(`[^\s<>,;:|"'()\[\]]+@[\pL\pN.-]+`)
+	prefixForm  = lazy.Regexp(`^(?:\pL+ ?[:_#-]+ ?(\S+|[+(\d][\d ().-]+)|\pL+ ?(\d{3,}))$`)
 )
 
 func formsOf(value gjson.Result) forms {

@@ -4,8 +4,9 @@ package cell
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/cespare/xxhash/v2"
 
@@ -17,7 +18,7 @@ import (
 	"reprise.dev/reprise/batch/base/heading"
 )
 
-var decimal = regexp.MustCompile(`^-?(0|[1-9]\d*)(\.\d+)?$`)
+var decimal = lazy.Regexp(`^-?(0|[1-9]\d*)(\.\d+)?$`)
 
 // Member returns the member of a content at a path of keys joined by dots.
 func Member(content []byte, path string) gjson.Result {
@@ -42,7 +43,7 @@ func Of(text string) gjson.Result { return gjson.Result{Type: gjson.String, Str:
 // number returns the shortest spelling of a decimal number; "" for any other text.
 func number(text string) string {
 	switch {
-	case !decimal.MatchString(text):
+	case !decimal().MatchString(text):
 		return ""
 	case strings.Contains(text, "."):
 		return strings.TrimSuffix(strings.TrimRight(text, "0"), ".")

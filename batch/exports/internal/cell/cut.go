@@ -4,6 +4,8 @@ import (
 	"math/big"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 )
 
 // keptDigits is how many digits of a number a spreadsheet keeps. It saves zeros in place of the others.
@@ -43,7 +45,7 @@ func CutForms(id string) []string {
 	return forms
 }
 
-var roundedNumber = lazily(`^\d([.,]\d+)?[Ee]\+\d+$`)
+var roundedNumber = lazy.Regexp(`^\d([.,]\d+)?[Ee]\+\d+$`)
 
 // IsRounded recognises a number as a spreadsheet shows a long one, such as 8.81618E+15.
 func IsRounded(written string) bool {

@@ -2,22 +2,17 @@ package cell
 
 import (
 	"net/mail"
-	"regexp"
 	"strings"
-	"sync"
 	"unicode"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/nyaruka/phonenumbers/v2"
 	"github.com/tidwall/gjson"
 	"golang.org/x/net/idna"
 )
 
-// lazily compiles a pattern at its first use, because most commands read no export.
-func lazily(pattern string) func() *regexp.Regexp {
-	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
-}
-
-var phoneForm = lazily(`^\(?\+?[\d\p{Pd} ()./]+$`)
+var phoneForm = lazy.Regexp(`^\(?\+?[\d\p{Pd} ()./]+$`)
 
 // unknownRegion is the region code with which only a number that names its country is read.
 const unknownRegion = "ZZ"

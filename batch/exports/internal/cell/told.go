@@ -66,7 +66,7 @@ func numeric(c gjson.Result, whole bool) (string, error) {
 	switch {
 	case c.Type == gjson.Number:
 		return text, nil
-	case !decimal.MatchString(text):
+	case !decimal().MatchString(text):
 		return "", bilingual.New("that is a number, written like 1234.5", "ele é um número, escrito como 1234.5")
 	case whole && strings.Contains(text, "."):
 		return "", bilingual.New(

@@ -97,19 +97,19 @@ func IsNamedID(value string) bool {
 // IsPlaceholder reports whether a value is what some programs write for nothing.
 func IsPlaceholder(value string) bool {
 	mayBeOne := len(value) <= len("never") || value[0] == '-' || value[4] == '-' // This spares most cells the pattern.
-	return value == "0" || (mayBeOne && placeholderForm.MatchString(value))
+	return value == "0" || (mayBeOne && placeholderForm().MatchString(value))
 }
 
 // IsTime reports whether a value looks like a date, a time of day, or the seconds since 1970.
-func IsTime(value string) bool { return timeForm.MatchString(value) }
+func IsTime(value string) bool { return timeForm().MatchString(value) }
 
 // StepOfItem is [StepOf] for an item that a look-up has found. One in the provider's queue is as far as a request gets that
 // is answered, but a word that nobody knows shows nothing.
 func StepOfItem(status string) Step {
 	switch step := StepOf(status); {
-	case step == Failed, Failure.MatchString(heading.Fold(status)):
+	case step == Failed, Failure().MatchString(heading.Fold(status)):
 		return Failed
-	case step != "", Success.MatchString(heading.Fold(status)):
+	case step != "", Success().MatchString(heading.Fold(status)):
 		return Accepted
 	}
 	return Unfinished

@@ -2,9 +2,10 @@ package outcome
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 )
 
 // Others stands for the values that are not listed one by one.
@@ -43,7 +44,7 @@ func (t *Tally) Add(value string, lines int64) {
 		return
 	}
 	t.Lines += lines
-	if strings.ContainsAny(value[:min(len(value), signLength)], "-(−") && negativeAmount.MatchString(value) {
+	if strings.ContainsAny(value[:min(len(value), signLength)], "-(−") && negativeAmount().MatchString(value) {
 		t.negatives += lines
 	} else if strings.ContainsAny(value, "123456789") {
 		t.others += lines
@@ -155,16 +156,16 @@ func (t *Tally) Splits() bool {
 }
 
 var (
-	shortPhrase = regexp.MustCompile(`^\pL+([ _.-]\pL+){0,3}$`)
-	zeroAmount  = regexp.MustCompile(`^\D{0,4}0[.,]00?\D{0,4}$`)
+	shortPhrase = lazy.Regexp(`^\pL+([ _.-]\pL+){0,3}$`)
+	zeroAmount  = lazy.Regexp(`^\D{0,4}0[.,]00?\D{0,4}$`)
 	// negativeAmount has a minus, or the parentheses of a ledger, and perhaps the sign of a currency.
-	negativeAmount = regexp.MustCompile(`^(R?\p{Sc} ?)?[-(−](R?\p{Sc} ?)?\d[\d.,]*( ?\p{Sc}| [A-Z]{3})?\)?$`)
+	negativeAmount = lazy.Regexp(`^(R?\p{Sc} ?)?[-(−](R?\p{Sc} ?)?\d[\d.,]*( ?\p{Sc}| [A-Z]{3})?\)?$`)
 )
 
 // HasFewWords reports whether a few words or short phrases, of which some are repeated, part the lines.
 func (t *Tally) HasFewWords() bool {
 	groups := t.Groups()
-	isNoWord := func(group Group) bool { return !shortPhrase.MatchString(group.Value) }
+	isNoWord := func(group Group) bool { return !shortPhrase().MatchString(group.Value) }
 	hasFew := len(groups) > 1 && len(groups) <= fewValues && int64(len(groups)) < t.Lines
 	return hasFew && !slices.ContainsFunc(groups, isNoWord)
 }
@@ -178,7 +179,7 @@ func (t *Tally) HasCompoundFailures() bool {
 
 // HasSomeZeros reports whether an amount is zero in some lines, and not in all.
 func (t *Tally) HasSomeZeros() bool {
-	isPartlyZero := func(group Group) bool { return zeroAmount.MatchString(group.Value) && group.Lines < t.Lines }
+	isPartlyZero := func(group Group) bool { return zeroAmount().MatchString(group.Value) && group.Lines < t.Lines }
 	return slices.ContainsFunc(t.Groups(), isPartlyZero)
 }
 

@@ -3,38 +3,39 @@
 package outcome
 
 import (
-	"regexp"
 	"strings"
 	"time"
 	"unicode"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/heading"
 )
 
 // Patterns of values after [heading.Fold]: in lower case and without signs.
 var (
-	Success = regexp.MustCompile(`^(sent|delivered|delivery|success(ful)?|succeeded|ok|done|completed?|paid|opened|open|` +
+	Success = lazy.Regexp(`^(sent|delivered|delivery|success(ful)?|succeeded|ok|done|completed?|paid|opened|open|` +
 		`clicked|click|read|true|yes|2\d\d(\d{3})?(ok.*)?|enviad[oa]|entregue|sucesso|concluid[oa]|pag[oa]|verdadeiro|sim)$`)
-	Failure = regexp.MustCompile(`^((send|delivery|permanent)?(fail(ed|ure)?|error(ed)?)|dropped|(hard|soft)?bounced?|` +
+	Failure = lazy.Regexp(`^((send|delivery|permanent)?(fail(ed|ure)?|error(ed)?)|dropped|(hard|soft)?bounced?|` +
 		`undeliver(ed|able)|reject(ed)?|refused|declined|blocked|suppressed|cancell?ed|not(sent|delivered)|unsent|false|no|` +
 		`[45]\d\d(\d{3})?(\D.*)?|falh(a|ou)|erro|(rejeitad|recusad|devolvid|bloquead|cancelad)[oa]|` +
 		`nao(enviad[oa]|entregue)?|falso)$`)
-	Yes = regexp.MustCompile(`^(t|true|1|y|yes|s|sim|verdadeiro)$`)
-	No  = regexp.MustCompile(`^(f|false|0|n|no|nao|falso)$`)
+	Yes = lazy.Regexp(`^(t|true|1|y|yes|s|sim|verdadeiro)$`)
+	No  = lazy.Regexp(`^(f|false|0|n|no|nao|falso)$`)
 
 	// These prove no failure, so they reject no line. They are reason enough to ask.
-	unfinished = regexp.MustCompile(`^(pending|queued|waiting|scheduled|retry(ing)?|deferred|skipped|expired|timeout|` +
+	unfinished = lazy.Regexp(`^(pending|queued|waiting|scheduled|retry(ing)?|deferred|skipped|expired|timeout|` +
 		`timedout|exception|pendente|aguardando|agendad[oa]|expirad[oa])$`)
 )
 
 // Patterns of values as they are written.
 var (
-	placeholderForm = regexp.MustCompile(`^(?i:-+|n/?a|#n/a|none|nil|never|(0000-00-00|0001-01-01|1970-01-01).*)$`)
-	timeForm        = regexp.MustCompile(`^(\d{4}-\d\d-\d\d([T ]\d.*)?|\d\d?[/.]\d\d?[/.]\d{2,4}(,? .*)?|` +
+	placeholderForm = lazy.Regexp(`^(?i:-+|n/?a|#n/a|none|nil|never|(0000-00-00|0001-01-01|1970-01-01).*)$`)
+	timeForm        = lazy.Regexp(`^(\d{4}-\d\d-\d\d([T ]\d.*)?|\d\d?[/.]\d\d?[/.]\d{2,4}(,? .*)?|` +
 		`1\d{9}(\d{3})?(\.\d+)?|[\pL\d ,.-]{0,24}\d\d?:\d\d(:\d\d)?[\w +.-]{0,10})$`)
-	codeForm    = regexp.MustCompile(`^[2-5]\d\d([ :].*)?$`)
-	numberForm  = regexp.MustCompile(`^-?\d+$`)
-	neutralForm = regexp.MustCompile(`^([^\s@<]+@[^\s@]+|\+[\d ()-]{7,}|https?://\S+|-?[\d.,]*\d[.,]\d\d?)$`)
+	codeForm    = lazy.Regexp(`^[2-5]\d\d([ :].*)?$`)
+	numberForm  = lazy.Regexp(`^-?\d+$`)
+	neutralForm = lazy.Regexp(`^([^\s@<]+@[^\s@]+|\+[\d ()-]{7,}|https?://\S+|-?[\d.,]*\d[.,]\d\d?)$`)
 )
 
 // class is what a value looks like.
@@ -63,14 +64,14 @@ const longestWord = 24
 
 // whole returns a whole number without the ".0" that data frames write after it.
 func whole(value string) string {
-	if digits, hasPoint := strings.CutSuffix(value, ".0"); hasPoint && numberForm.MatchString(digits) {
+	if digits, hasPoint := strings.CutSuffix(value, ".0"); hasPoint && numberForm().MatchString(digits) {
 		return digits
 	}
 	return value
 }
 
 func isCode(value string) bool {
-	return len(value) >= 3 && (len(value) == 3 || value[3] == ' ' || value[3] == ':') && codeForm.MatchString(value)
+	return len(value) >= 3 && (len(value) == 3 || value[3] == ' ' || value[3] == ':') && codeForm().MatchString(value)
 }
 
 // beginsWithDay spares the commonest times their pattern.
@@ -100,11 +101,11 @@ func classOf(value string) class {
 		return goodCode
 	case isCode(value):
 		return badCode
-	case (isNumeric || hasColon) && len(value) >= len("1:00") && (beginsWithDay(value) || timeForm.MatchString(value)):
+	case (isNumeric || hasColon) && len(value) >= len("1:00") && (beginsWithDay(value) || timeForm().MatchString(value)):
 		return instant
-	case isNumeric && numberForm.MatchString(value):
+	case isNumeric && numberForm().MatchString(value):
 		return number
-	case (isNumeric || hasColon || strings.Contains(value, "@")) && neutralForm.MatchString(value):
+	case (isNumeric || hasColon || strings.Contains(value, "@")) && neutralForm().MatchString(value):
 		return neutral
 	}
 	phrase, _, _ := strings.Cut(value, ":") // as in "failed: mailbox full"
@@ -118,13 +119,13 @@ func classOf(value string) class {
 func classOfWords(snake string) class {
 	joined, last := strings.ReplaceAll(snake, "_", ""), snake[strings.LastIndexByte(snake, '_')+1:]
 	switch {
-	case Yes.MatchString(joined):
+	case Yes().MatchString(joined):
 		return yes
-	case No.MatchString(joined):
+	case No().MatchString(joined):
 		return no
-	case Failure.MatchString(joined), unfinished.MatchString(joined), Failure.MatchString(last):
+	case Failure().MatchString(joined), unfinished().MatchString(joined), Failure().MatchString(last):
 		return badWord
-	case Success.MatchString(joined):
+	case Success().MatchString(joined):
 		return goodWord
 	}
 	return other
@@ -144,13 +145,13 @@ func Means(word, value string) bool {
 }
 
 // compoundFailure matches a phrase that names a thing and its failure, in any of the usual spellings.
-var compoundFailure = regexp.MustCompile(`^\pL[\pL _.-]*(\p{Ll}(Failed|Failure|Reversed|Rejected|Declined|Refused)|` +
+var compoundFailure = lazy.Regexp(`^\pL[\pL _.-]*(\p{Ll}(Failed|Failure|Reversed|Rejected|Declined|Refused)|` +
 	`[ _.-](?i:failed|failure|reversed|rejected|declined|refused))$`)
 
 // denial matches the words that would turn such a phrase around.
-var denial = regexp.MustCompile(`^(?i:not?|never)([ _.-]|\p{Lu}\p{Ll})`)
+var denial = lazy.Regexp(`^(?i:not?|never)([ _.-]|\p{Lu}\p{Ll})`)
 
 // IsCompoundFailure reports whether a value is a word such as "RefundFailed" or "payout_failure".
 func IsCompoundFailure(value string) bool {
-	return len(value) <= 2*longestWord && compoundFailure.MatchString(value) && !denial.MatchString(value)
+	return len(value) <= 2*longestWord && compoundFailure().MatchString(value) && !denial().MatchString(value)
 }

@@ -3,10 +3,11 @@ package rotation
 import (
 	"context"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/query"
@@ -92,7 +93,7 @@ func (t *nightTurn) queueCheck(ctx context.Context) error {
 	if len(t.Reader.Handlers()) > 1 {
 		id += "-" + t.Handler
 	}
-	id = unfitForID.ReplaceAllString(id, "-")
+	id = unfitForID().ReplaceAllString(id, "-")
 	id = strings.TrimLeft(id[:min(len(id), longestName)]+"-rows-", "-") + t.Now.In(t.Zone).Format(time.DateOnly)
 	id, err := replayid.Free(ctx, t.tx, id)
 	if err != nil {
@@ -109,4 +110,4 @@ func (t *nightTurn) queueCheck(ctx context.Context) error {
 	return err
 }
 
-var unfitForID = regexp.MustCompile(`[^A-Za-z0-9]+`)
+var unfitForID = lazy.Regexp(`[^A-Za-z0-9]+`)

@@ -4,8 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"maps"
-	"regexp"
 	"slices"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/teamcode/jq"
 )
@@ -14,12 +15,12 @@ import (
 type Calculator struct{ requests *requests }
 
 // laterValue matches the names of the values that a program gets only when it is sent.
-var laterValue = regexp.MustCompile(`^(recipient|[a-z][a-z0-9_]*_(receipt|answer|key))$`)
+var laterValue = lazy.Regexp(`^(recipient|[a-z][a-z0-9_]*_(receipt|answer|key))$`)
 
 // NewCalculator takes the step's kind, the scheme of its URL at least, and its program, which may be empty.
 func NewCalculator(kind, url, program string) (Calculator, error) {
 	given := slices.DeleteFunc(slices.Clone(jq.OutlineOf(program).Names), func(name string) bool {
-		return !laterValue.MatchString(name)
+		return !laterValue().MatchString(name)
 	})
 	slices.Sort(given)
 	found, err := newRequests(Step{Kind: kind, URL: url, Program: program, Given: slices.Compact(given)})

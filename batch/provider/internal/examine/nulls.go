@@ -4,8 +4,9 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/itchyny/gojq"
 
@@ -47,14 +48,14 @@ func (n *nulls) learnMembers(input any) {
 }
 
 // writtenNumber is an amount in a text, as "meta ->> 'cents'" gives it. A telephone's number is longer.
-var writtenNumber = regexp.MustCompile(`^-?(0|[1-9]\d{0,8})(\.\d+)?$`)
+var writtenNumber = lazy.Regexp(`^-?(0|[1-9]\d{0,8})(\.\d+)?$`)
 
 func (n *nulls) learnNumbers(result any) {
 	eachValue("", result, func(place string, value any) {
 		if n.hasNumber[place] || len(n.hasNumber) == mostPlaces {
 			return
 		}
-		if text, _ := value.(string); gojq.TypeOf(value) == "number" || writtenNumber.MatchString(text) {
+		if text, _ := value.(string); gojq.TypeOf(value) == "number" || writtenNumber().MatchString(text) {
 			n.hasNumber[place] = true
 		}
 	})

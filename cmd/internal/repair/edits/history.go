@@ -11,10 +11,11 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -210,11 +211,11 @@ func digestOfText(text string) string {
 	return fmt.Sprintf("%x", sum[:6])
 }
 
-var shortenedText = regexp.MustCompile(`… \(([0-9a-f]{12})\)$`)
+var shortenedText = lazy.Regexp(`… \(([0-9a-f]{12})\)$`)
 
 // digestOfSetting returns the digest of the whole text for which a setting stands.
 func digestOfSetting(setting string) string {
-	if found := shortenedText.FindStringSubmatch(setting); found != nil {
+	if found := shortenedText().FindStringSubmatch(setting); found != nil {
 		return found[1]
 	}
 	return digestOfText(setting)
@@ -222,7 +223,7 @@ func digestOfSetting(setting string) string {
 
 // textOf returns the whole text for which a setting stands, if it is still known.
 func (h *History) textOf(setting string) (text string, isKnown bool) {
-	if !shortenedText.MatchString(setting) {
+	if !shortenedText().MatchString(setting) {
 		return setting, true
 	}
 	text, isKnown = h.Texts[digestOfSetting(setting)]

@@ -2,9 +2,10 @@ package file
 
 import (
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/agnivade/levenshtein"
 
@@ -14,11 +15,11 @@ import (
 
 // This file names the cause and the cure of the mistakes that the parser or the database would only call invalid.
 
-var singleStepHeader = regexp.MustCompile(`^\[\s*step\s*\]`)
+var singleStepHeader = lazy.Regexp(`^\[\s*step\s*\]`)
 
 func refuseSingleBrackets(entries []entry) error {
 	for _, one := range entries {
-		if singleStepHeader.MatchString(one.text) {
+		if singleStepHeader().MatchString(one.text) {
 			return bilingual.Errorf("line %d: each step begins with two pairs of brackets: write [[step]]",
 				"linha %d: cada passo começa com dois pares de colchetes: escreva [[step]]", one.line)
 		}
@@ -83,11 +84,11 @@ func explainUnknownKey(key string) error {
 	return bilingual.Errorf("unknown key %s (did you mean %s?)", "chave desconhecida %s (você quis dizer %s?)", key, meant)
 }
 
-var foreignPath = regexp.MustCompile(`^\$\.|\[\d+\]`)
+var foreignPath = lazy.Regexp(`^\$\.|\[\d+\]`)
 
 // doubtReceipt returns an error if the path of a receipt is written like "$.id" or "items[0]".
 func doubtReceipt(receipt provider.Sign) error {
-	if !foreignPath.MatchString(string(receipt)) {
+	if !foreignPath().MatchString(string(receipt)) {
 		return nil
 	}
 	plain := strings.TrimLeft(strings.NewReplacer("[", ".", "]", "").Replace(string(receipt)), "$.")
@@ -97,11 +98,11 @@ func doubtReceipt(receipt provider.Sign) error {
 		receipt, plain)
 }
 
-var oddSpace = regexp.MustCompile(`[\x{a0}\x{2000}-\x{200b}\x{202f}\x{3000}]`)
+var oddSpace = lazy.Regexp(`[\x{a0}\x{2000}-\x{200b}\x{202f}\x{3000}]`)
 
 // withOddSpace adds to the error of some SQL that it has a space which PostgreSQL reads as a letter.
 func withOddSpace(err error, sql string) error {
-	at := oddSpace.FindStringIndex(sql)
+	at := oddSpace().FindStringIndex(sql)
 	if at == nil {
 		return err
 	}

@@ -16,11 +16,12 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/heading"
 
@@ -60,8 +61,8 @@ type File struct {
 
 // Names become parts of kinds of effect, and of the ids of replays.
 var (
-	repairName = regexp.MustCompile(`^[a-z0-9][a-z0-9_-]{0,49}$`)
-	stepName   = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,49}$`)
+	repairName = lazy.Regexp(`^[a-z0-9][a-z0-9_-]{0,49}$`)
+	stepName   = lazy.Regexp(`^[a-z][a-z0-9_-]{0,49}$`)
 )
 
 // IsAt reports whether a path leads to a repair file, and not to a configuration. It does not look into a pipe, because
@@ -120,7 +121,7 @@ func (f *File) readHead() error {
 		}
 	}
 	f.Name = strings.TrimSuffix(filepath.Base(f.Path), Suffix)
-	if !repairName.MatchString(f.Name) { // INC-4711.toml is the repair inc-4711.
+	if !repairName().MatchString(f.Name) { // INC-4711.toml is the repair inc-4711.
 		words := strings.Split(f.Name, "-")
 		for i, word := range words {
 			words[i] = heading.Snake(word)
@@ -144,7 +145,7 @@ func (f *File) readHead() error {
 }
 
 func checkName(name string) error {
-	if repairName.MatchString(name) {
+	if repairName().MatchString(name) {
 		return nil
 	}
 	return bilingual.Errorf(

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"reprise.dev/reprise/schema/lazy"
+
 	"github.com/BurntSushi/toml"
 
 	"reprise.dev/reprise/batch/config"
@@ -30,8 +32,8 @@ var (
 	effectKeys    = []string{"on_failure", "max_attempts", "max_age", "recipient", "tenant", "log"}
 	transportKeys = []string{"url", "statement", "command", "transport", "provider"}
 
-	configuredKey = regexp.MustCompile(`(?:providers|effects)\.` + placeholder + `\.(\w*)`)
-	configuredRow = regexp.MustCompile(`^(line|linha) \d+: `)
+	configuredKey = lazy.Regexp(`(?:providers|effects)\.` + placeholder + `\.(\w*)`)
+	configuredRow = lazy.Regexp(`^(line|linha) \d+: `)
 )
 
 // configure gives a step its rule and its provider. quoted are the steps whose values it may read.
@@ -173,7 +175,7 @@ func leavesOf(err error) (leaves []error) {
 func (f *File) locate(step *Step, problems []error) (located []error) {
 	for _, problem := range problems {
 		path := step.path
-		if named := configuredKey.FindStringSubmatch(problem.Error()); named != nil {
+		if named := configuredKey().FindStringSubmatch(problem.Error()); named != nil {
 			path += "." + named[1]
 		}
 		located = append(located, f.errorAt(path, inWordsOfStep(problem)))
@@ -185,7 +187,7 @@ func (f *File) locate(step *Step, problems []error) (located []error) {
 // never seen that text.
 func inWordsOfStep(err error) error {
 	return reworded(err, func(text string) string {
-		return configuredKey.ReplaceAllString(configuredRow.ReplaceAllString(text, ""), "$1")
+		return configuredKey().ReplaceAllString(configuredRow().ReplaceAllString(text, ""), "$1")
 	})
 }
 

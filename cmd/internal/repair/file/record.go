@@ -5,9 +5,10 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 
@@ -45,7 +46,7 @@ func (s *Step) Destination() string {
 }
 
 // plainSegment is a word or a version. Any other part of a URL's path may be a secret, as that of a webhook is.
-var plainSegment = regexp.MustCompile(`^([{:@]?[A-Z]?[a-z]{0,15}([_.-][a-z]{1,15}){0,3}([A-Z][a-z]{2,15})?}?|v?\d{1,4}([.-]\d\d?){0,2})$`)
+var plainSegment = lazy.Regexp(`^([{:@]?[A-Z]?[a-z]{0,15}([_.-][a-z]{1,15}){0,3}([A-Z][a-z]{2,15})?}?|v?\d{1,4}([.-]\d\d?){0,2})$`)
 
 // Route returns the method and the path for a result of the step's program. It is "" for any other step than one by
 // HTTP.
@@ -59,7 +60,7 @@ func (s *Step) Route(request []byte) string {
 	}
 	segments := strings.Split(strings.TrimSuffix(address.Path, "/"), "/")
 	for i, segment := range segments {
-		if !plainSegment.MatchString(segment) {
+		if !plainSegment().MatchString(segment) {
 			segments[i] = hidden
 		}
 	}

@@ -101,7 +101,7 @@ func (f *File) readStep(path string, table map[string]any) (*Step, error) {
 	switch {
 	case slices.Contains(reservedNames, step.Name):
 		refuse("name", "the name %q is reserved; give the step another one", "o nome %q é reservado; dê outro ao passo", step.Name)
-	case !stepName.MatchString(step.Name):
+	case !stepName().MatchString(step.Name):
 		refuse("name", `give the step a name of small letters, digits, "_" and "-", such as name = "refund"`,
 			`dê ao passo um nome com letras minúsculas, dígitos, "_" e "-", como name = "refund"`)
 	case slices.ContainsFunc(f.Steps, func(earlier *Step) bool { return earlier.Name == step.Name }):
@@ -174,7 +174,7 @@ func (f *File) linkChains() {
 // namesOf returns the names under which the values of some steps can be read. No name in SQL or jq has a hyphen.
 func namesOf(steps []*Step) (names []string) {
 	for _, step := range steps {
-		if stepName.MatchString(step.Name) && !strings.Contains(step.Name, "-") {
+		if stepName().MatchString(step.Name) && !strings.Contains(step.Name, "-") {
 			names = append(names, step.Name+Receipt, step.Name+Answer, step.Name+Key)
 		}
 	}

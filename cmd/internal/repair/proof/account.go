@@ -147,17 +147,29 @@ func isLeftOut(row *rowstore.Event, states []rowstore.StepState) bool {
 		!row.IsHidden() && !row.IsHeld
 }
 
-// storeLinesSQL writes only the lines that have changed, because most runs change few.
+// storeLinesSQL writes only the lines that have changed, because most runs change few. It gets the form of a line
+// once for all neighbours that have it.
 const storeLinesSQL = `
+	with form as materialized (
+		select number, standing, outcomes::jsonb, files::jsonb, string_to_array(left_queries, ' ') as left_queries
+		from unnest(@standings::text[], @outcomes::text[], @files::text[], @left_queries::text[])
+			with ordinality given(standing, outcomes, files, left_queries, number))
 	insert into reparo_linha as line (posicao, situacao, desfechos, arquivos, saiu_de)
-	select position, standing, outcomes::jsonb, files::jsonb, string_to_array(left_queries, ' ')
-	from unnest(@positions::bigint[], @standings::text[], @outcomes::text[], @files::text[], @left_queries::text[])
-		given(position, standing, outcomes, files, left_queries)
+	select given.position, standing, outcomes, files, left_queries
+	from unnest(@positions::bigint[], @forms::bigint[]) given(position, number) join form using (number)
+	where not exists (
+		select from reparo_linha stored
+		where stored.posicao = given.position and stored.saiu_de @> left_queries
+			and (stored.situacao, stored.desfechos, stored.arquivos) = (standing, outcomes, files)
+		offset 0)
 	on conflict (posicao) do update
 	set situacao = excluded.situacao, desfechos = excluded.desfechos, arquivos = excluded.arquivos,
-		saiu_de = array(select distinct unnest(line.saiu_de || excluded.saiu_de))
-	where (line.situacao, line.desfechos, line.arquivos) <> (excluded.situacao, excluded.desfechos, excluded.arquivos)
-		or not line.saiu_de @> excluded.saiu_de`
+		saiu_de = array(select distinct unnest(line.saiu_de || excluded.saiu_de))`
+
+func (l *accountLine) hasFormOf(other *accountLine) bool {
+	return l.standing == other.standing && maps.Equal(l.outcomes, other.outcomes) && maps.Equal(l.files, other.files) &&
+		slices.Equal(l.leftQueries, other.leftQueries)
+}
 
 // StoreLines stores the line of each of some rows.
 func (s *Survey) StoreLines(ctx context.Context, events rowstore.Reader, rows []*rowstore.Event,
@@ -170,23 +182,26 @@ func (s *Survey) StoreLines(ctx context.Context, events rowstore.Reader, rows []
 	if err := cmp.Or(s.noteLeftQueries(ctx, lines), s.noteLeavingSteps(ctx, lines)); err != nil {
 		return err
 	}
-	var positions []int64
+	var positions, forms []int64
 	var standings, outcomes, files, leftQueries []string
 	asText := func(byStep map[string]string) string {
 		text, _ := json.Marshal(byStep) // Strings always have a JSON form.
 		return string(text)
 	}
-	for _, line := range lines {
+	for i, line := range lines {
 		s.standings[line.standing]++
+		if i == 0 || !line.hasFormOf(lines[i-1]) {
+			standings = append(standings, string(line.standing))
+			outcomes = append(outcomes, asText(line.outcomes))
+			files = append(files, asText(line.files))
+			leftQueries = append(leftQueries, strings.Join(line.leftQueries, " "))
+		}
 		positions = append(positions, line.row.Position)
-		standings = append(standings, string(line.standing))
-		outcomes = append(outcomes, asText(line.outcomes))
-		files = append(files, asText(line.files))
-		leftQueries = append(leftQueries, strings.Join(line.leftQueries, " "))
+		forms = append(forms, int64(len(standings)))
 	}
 	_, err := events.Tx.Exec(ctx, storeLinesSQL, pgx.StrictNamedArgs{
 		"positions": positions, "standings": standings, "outcomes": outcomes, "files": files,
-		"left_queries": leftQueries,
+		"left_queries": leftQueries, "forms": forms,
 	})
 	if err != nil {
 		return fmt.Errorf("store the account of repair %s: %w", s.repair.File.Name, err)

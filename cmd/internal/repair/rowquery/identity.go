@@ -3,9 +3,10 @@ package rowquery
 import (
 	"context"
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
@@ -16,7 +17,7 @@ import (
 )
 
 // unstableOutput is what a plan computes from a row's place, which changes when other rows go or the row is written.
-var unstableOutput = regexp.MustCompile(`\b(row_number|rank|dense_rank)\(\)|\bctid\b|\bxmin\b|count\(\*\) OVER`)
+var unstableOutput = lazy.Regexp(`\b(row_number|rank|dense_rank)\(\)|\bctid\b|\bxmin\b|count\(\*\) OVER`)
 
 const isTableSQL = `select exists (select from pg_class where oid = $1 and relkind <> 'v')`
 
@@ -39,7 +40,7 @@ func (q Query) UnstableID(ctx context.Context, pool *pgxpool.Pool) (source strin
 		for step := range plan.All() {
 			outputs = append(outputs, step.Output...)
 		}
-		source = unstableOutput.FindString(strings.Join(outputs, ", "))
+		source = unstableOutput().FindString(strings.Join(outputs, ", "))
 		return err
 	})
 	return source, explained(err)

@@ -4,9 +4,10 @@ import (
 	"bytes"
 	"encoding/json"
 	"maps"
-	"regexp"
 	"slices"
 	"time"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 
@@ -149,10 +150,10 @@ func IsAsPlanned(f *file.File, planned, found json.RawMessage) bool {
 }
 
 // zonedTime is a timestamptz as JSON has it, or as the text of a range does.
-var zonedTime = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?[+-]\d\d(:\d\d)?`)
+var zonedTime = lazy.Regexp(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?[+-]\d\d(:\d\d)?`)
 
 func inUTC(values []byte) []byte {
-	return zonedTime.ReplaceAllFunc(values, func(written []byte) []byte {
+	return zonedTime().ReplaceAllFunc(values, func(written []byte) []byte {
 		for _, layout := range []string{time.RFC3339, time.DateTime + "Z07:00", time.DateTime + "Z07"} {
 			if at, err := time.Parse(layout, string(written)); err == nil {
 				return []byte(at.UTC().Format(time.RFC3339Nano))

@@ -29,11 +29,12 @@ const (
 		from unnest($1::bigint[]) with ordinality wanted(position, place),
 			lateral (select * from evento_arquivado where posicao = wanted.position offset 0) event` + withMarksSQL + `
 		order by wanted.place`
-	// inUnmarkedRangeSQL reads a range of events without searching for the marks of each. It finds nothing if any row
-	// in the range has a mark, and the caller then reads them one by one.
-	inUnmarkedRangeSQL = selectEventSQL + `
-		from evento_arquivado event left join reparo_linha line on false where event.posicao between $1 and $2
-			and not exists (select from reparo_linha where posicao between $1 and $2) order by event.posicao`
+	// inRangeSQL reads a range of events without searching for the marks of each. Whatever the statistics say, a full
+	// join reads each of its sides once.
+	inRangeSQL = selectEventSQL + `
+		from (select * from evento_arquivado where posicao between $1 and $2) event
+		full join (select * from reparo_linha where posicao between $1 and $2) line using (posicao)
+		where coalesce(event.versao, 0) > 0 order by 1`
 	withIDsSQL = selectEventSQL + `
 		from unnest($1::text[]) wanted(id), lateral (select * from evento_arquivado where id = wanted.id offset 0) event` +
 		withMarksSQL
@@ -197,10 +198,7 @@ func (r Reader) At(ctx context.Context, positions []int64) ([]*Event, error) {
 		return nil, nil
 	}
 	if isLongRun(positions) {
-		events, err := r.read(ctx, inUnmarkedRangeSQL, positions[0], positions[len(positions)-1])
-		if err != nil || len(events) > 0 {
-			return events, err
-		}
+		return r.read(ctx, inRangeSQL, positions[0], positions[len(positions)-1])
 	}
 	return r.read(ctx, atPositionsSQL, positions)
 }
@@ -283,6 +281,36 @@ func (r Reader) eachPageOfPositions(list List, skipped *PositionSet, visit func(
 		positions = positions[:0]
 	}
 	return nil
+}
+
+// begunSQL finds those of some rows for which [Event.HasBegun] is true.
+const begunSQL = `
+	select wanted.place from unnest(@positions::bigint[]) wanted(place),
+		lateral (select id from evento_arquivado where posicao = wanted.place offset 0) event
+	where exists (
+		select from unnest(@kinds::text[]) kind,
+			lateral (select * from efeito_aplicado where chave = event.id || ':' || kind offset 0) entry
+		where reparo_iniciou(execucao_id, estado, desfecho, livre, pode_ter_saido) offset 0)`
+
+// skipBegunRows adds the rows that have begun to a set. That is far quicker than to read them.
+func (r Reader) skipBegunRows(ctx context.Context, skipped *PositionSet) error {
+	var kinds []string
+	for kind, step := range r.Steps {
+		if step.Per == "" && !step.IsUndo {
+			kinds = append(kinds, kind)
+		}
+	}
+	return r.eachPageOfPositions(Rows, skipped, func(positions []int64) error {
+		if len(positions) == 0 {
+			return nil
+		}
+		begun, err := db.Collect(ctx, r.Tx, pgx.RowTo[int64], begunSQL,
+			pgx.StrictNamedArgs{"positions": positions, "kinds": kinds})
+		for _, position := range begun {
+			skipped.Add(position)
+		}
+		return err
+	})
 }
 
 // ToldRows returns the rows that a group was told about. Their values are fixed even if they have no step of their own.

@@ -38,7 +38,7 @@ type WantedEvent struct {
 type Writer struct {
 	Reader
 	list List
-	// IsFixed says whether an event keeps its values.
+	// IsFixed says whether an event keeps its values. It must be true for one that has begun.
 	IsFixed func(*Event) bool
 	wanted  *PositionSet
 	Changes Changes
@@ -260,6 +260,11 @@ func (w *Writer) rewrite(ctx context.Context, positions []int64, changed []Wante
 func (w *Writer) emptyOthers(ctx context.Context) error {
 	if w.KeepsOthers {
 		return nil
+	}
+	if w.list == Rows {
+		if err := w.skipBegunRows(ctx, w.wanted); err != nil {
+			return err
+		}
 	}
 	return w.Each(ctx, w.list, w.wanted, func(events []*Event) error {
 		var positions []int64

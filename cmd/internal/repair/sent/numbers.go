@@ -5,10 +5,11 @@ import (
 	"encoding/json"
 	"maps"
 	"math/big"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 
@@ -17,10 +18,10 @@ import (
 )
 
 var (
-	numberText = regexp.MustCompile(`^-?(0|[1-9][0-9]*)(\.[0-9]+)?$`)
+	numberText = lazy.Regexp(`^-?(0|[1-9][0-9]*)(\.[0-9]+)?$`)
 	// amountName matches the names of members that hold amounts. A text of digits counts as a number only under such a
 	// name, because it could also be a telephone number or a postcode.
-	amountName = regexp.MustCompile(`(?i)amount|cents|value|total|price|sum|quantity|points|fee|valor|centavos`)
+	amountName = lazy.Regexp(`(?i)amount|cents|value|total|price|sum|quantity|points|fee|valor|centavos`)
 )
 
 // nameFacts is what the name of a member says of its value.
@@ -32,7 +33,7 @@ var knownNames sync.Map
 func factsOf(name string) nameFacts {
 	known, isKnown := knownNames.Load(name)
 	if !isKnown {
-		known = nameFacts{money.NamesIdentifier(name), amountName.MatchString(name), money.CurrencyOf("", []string{name}) != ""}
+		known = nameFacts{money.NamesIdentifier(name), amountName().MatchString(name), money.CurrencyOf("", []string{name}) != ""}
 		knownNames.Store(name, known)
 	}
 	return known.(nameFacts)
@@ -84,7 +85,7 @@ func visitNumbers(at number, name string, value gjson.Result, visit func(number)
 	case value.Type == gjson.Number:
 		at.text = value.Raw
 		visit(at)
-	case (factsOf(name).isAmount || strings.Contains(value.Str, ".")) && numberText.MatchString(value.Str):
+	case (factsOf(name).isAmount || strings.Contains(value.Str, ".")) && numberText().MatchString(value.Str):
 		at.text = value.Str
 		visit(at)
 	}
@@ -137,7 +138,7 @@ func (s *Sums) addColumns(name string, value gjson.Result) {
 		})
 	case value.Type == gjson.Number:
 		addTo(s.ofColumns, name, value.Raw)
-	case value.Str != "" && value.Str[0] <= '9' && numberText.MatchString(value.Str):
+	case value.Str != "" && value.Str[0] <= '9' && numberText().MatchString(value.Str):
 		addTo(s.ofColumns, name, value.Str)
 	}
 }

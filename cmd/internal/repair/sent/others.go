@@ -283,11 +283,11 @@ func plainValue(value gjson.Result) string {
 			parts = append(parts, plainValue(item))
 		}
 		return "[" + strings.Join(parts, ", ") + "]"
-	case value.Type == gjson.String && !numberText.MatchString(value.Str):
+	case value.Type == gjson.String && !numberText().MatchString(value.Str):
 		return strconv.Quote(value.Str)
 	}
 	text := cmp.Or(value.Str, value.Raw)
-	if strings.Contains(text, ".") && numberText.MatchString(text) {
+	if strings.Contains(text, ".") && numberText().MatchString(text) {
 		text = strings.TrimSuffix(strings.TrimRight(text, "0"), ".")
 	}
 	return text

@@ -4,9 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"github.com/tidwall/gjson"
 
@@ -91,7 +92,7 @@ func (p *Plan) showRequest(ctx context.Context, step *file.Step, example counts.
 }
 
 // secretPath matches the places of a request that usually carry a credential.
-var secretPath = regexp.MustCompile(`(?i)(api[-_]?key|token|secret|password)$`)
+var secretPath = lazy.Regexp(`(?i)(api[-_]?key|token|secret|password)$`)
 
 // warnOfShownSecret names a value that looks like a credential, and that the plan has printed with the step's request.
 func (p *Plan) warnOfShownSecret(step *file.Step, request []byte) {
@@ -99,7 +100,7 @@ func (p *Plan) warnOfShownSecret(step *file.Step, request []byte) {
 		return
 	}
 	for _, one := range membersOf("", gjson.ParseBytes(request)) {
-		if secretPath.MatchString(one.path) && strings.Trim(gjson.Parse(one.value).Str, "…") != "" {
+		if secretPath().MatchString(one.path) && strings.Trim(gjson.Parse(one.value).Str, "…") != "" {
 			p.Session.Warn(bilingual.Text{
 				"the request of step %s has %s, and plans and reviewers see its value. If that is a credential, give it " +
 					`as secret = "env:NAME", or in the step's headers`,

@@ -4,9 +4,10 @@ import (
 	"encoding/csv"
 	"errors"
 	"io"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/base/when"
@@ -94,7 +95,7 @@ func parseRequest(e *screen.Env, v form.Values) (q record.Request, field, proble
 
 // parseNumber reads a whole number, with or without thousands separators.
 func parseNumber(s string) (int64, error) {
-	if groupedDigits.MatchString(s) {
+	if groupedDigits().MatchString(s) {
 		s = strings.NewReplacer(".", "", ",", "", " ", "").Replace(s)
 	}
 	return strconv.ParseInt(s, 10, 64)
@@ -102,7 +103,7 @@ func parseNumber(s string) (int64, error) {
 
 // groupedDigits matches a number with separators of thousands. Any other point is a decimal one, and without it the
 // number would be ten times as large.
-var groupedDigits = regexp.MustCompile(`^-?[1-9]\d{0,2}([., ]\d{3})+$`)
+var groupedDigits = lazy.Regexp(`^-?[1-9]\d{0,2}([., ]\d{3})+$`)
 
 // badTime describes the error of a time.
 func badTime(err error) bilingual.Text {

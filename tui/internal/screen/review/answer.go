@@ -1,8 +1,9 @@
 package review
 
 import (
-	"regexp"
 	"strings"
+
+	"reprise.dev/reprise/schema/lazy"
 
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
@@ -13,14 +14,14 @@ import (
 
 var (
 	// failedStatus finds the status in the gist of a stored error. The ledger has taken all other numbers out of it.
-	failedStatus = regexp.MustCompile(`(?:^|[^[:alnum:]_])([45][0-9]{2})(?:$|[^[:alnum:]_])`)
+	failedStatus = lazy.Regexp(`(?:^|[^[:alnum:]_])([45][0-9]{2})(?:$|[^[:alnum:]_])`)
 	// onlyStatus matches a gist that says nothing but the status.
-	onlyStatus = regexp.MustCompile(`(?i)^(?:error|status|code|https?|[45][0-9]{2}|[^[:alnum:]])*$`)
+	onlyStatus = lazy.Regexp(`(?i)^(?:error|status|code|https?|[45][0-9]{2}|[^[:alnum:]])*$`)
 )
 
 // knownReason returns the reason of an effect. A team's own consumer often stores none, but an error with the status.
 func knownReason(reason, gist string) string {
-	if status := failedStatus.FindStringSubmatch(gist); reason == ledger.ReasonUnknown && status != nil {
+	if status := failedStatus().FindStringSubmatch(gist); reason == ledger.ReasonUnknown && status != nil {
 		return "resposta-" + status[1]
 	}
 	return reason
@@ -31,7 +32,7 @@ func answerOf(e *screen.Env, effect ledger.UncertainEffect) string {
 	reason := knownReason(effect.Reason, effect.Answer)
 	name := shortReason(e, reason, effect.IsRefused)
 	detail := describeCause(e, effect.Answer)
-	repeatsStatus := strings.HasPrefix(reason, "resposta-") && onlyStatus.MatchString(detail)
+	repeatsStatus := strings.HasPrefix(reason, "resposta-") && onlyStatus().MatchString(detail)
 	switch {
 	case detail == "", repeatsStatus, strings.HasSuffix(name, detail):
 		return name
