@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -19,10 +20,13 @@ type everydayCommand struct {
 	name    string // "": the line
 	prepare func(*site)
 	line    string
+	lineOf  func(*site) string // in place of a line that differs from site to site
 	exit    int
 	says    string // shows that the work was done
 	spares  string // a part of the statements that it must not run at all
-	polls   bool   // it runs the job engine, which repeats statements for as long as the work takes
+	// needsStatistics says that without them the planner may read the command's whole period, which is all history.
+	needsStatistics bool
+	polls           bool // it runs the job engine, which repeats statements for as long as the work takes
 }
 
 func everydayCommands(today time.Time) []everydayCommand {
@@ -34,7 +38,7 @@ func everydayCommands(today time.Time) []everydayCommand {
 	}
 	const orderID = (lastEventID - eventsPerDay*5/2) / 2 // of three days ago
 	order, check := fmt.Sprint("order-", orderID), "nightly-"+ago(3)+".2"
-	return []everydayCommand{
+	return slices.Concat([]everydayCommand{
 		{name: "pass with a check", line: "run --once", says: "clean", polls: true},
 		{name: "idle pass", line: "run --once --verbose", says: "nothing was queued"},
 		{name: "next idle pass", line: "run --once", spares: "select count(*) from evento_arquivado"},
@@ -60,7 +64,7 @@ func everydayCommands(today time.Time) []everydayCommand {
 		}},
 		{name: "apply of a day", line: "run --once", says: "mend", polls: true},
 		{name: "revert", line: "replay revert mend --confirm mend"},
-		{name: "replay of one order", line: "replay run one", polls: true, prepare: func(s *site) {
+		{name: "replay of one order", line: "replay run one", polls: true, needsStatistics: true, prepare: func(s *site) {
 			do(s, "replay queue --id one --order "+farApartOrder+" --from "+ago(oldDays)+" --to "+ago(0))
 		}},
 		{
@@ -79,24 +83,26 @@ func everydayCommands(today time.Time) []everydayCommand {
 			s.configure("ordered = false", "ordered = true")
 			queueFiveEvents(s, "newer")
 		}},
+	}, commandsAfterRepairs(today), []everydayCommand{
 		{name: "purge --key", line: "purge --apply --key " + order},
 		{name: "purge of one more day", line: "purge --older-than 34d --apply", prepare: func(s *site) {
 			do(s, "purge --older-than 35d --apply")
 			s.exec(`vacuum analyze`)
 		}},
-		{name: "recover", line: "recover --note restored --backup " + ago(1) + "T22:00", prepare: func(s *site) {
+		{name: "recover", exit: exitPartial, line: "recover --note restored --backup " + ago(1) + "T22:00", prepare: func(s *site) {
 			s.run("recover", "--snapshot")
 		}},
-	}
+	})
 }
 
 // queueFiveEvents queues an apply of new events of the long-lived key.
-func queueFiveEvents(s *site, id string) {
+func queueFiveEvents(s *site, id string, flags ...string) {
 	s.exec(`insert into outbox (key, type, payload, at)
 		select $1, 'Paid', '{"cents": 1000}', now() from generate_series(1, 5)`, longLivedKey)
 	s.want(exitDone, "source", "pull")
 	last := s.int(`select max(posicao) from evento_arquivado`)
-	s.want(exitDone, "replay", "queue", "--id", id, "--apply", "--positions", fmt.Sprintf("%d:%d", last-4, last))
+	positions := fmt.Sprintf("%d:%d", last-4, last)
+	s.want(exitDone, append([]string{"replay", "queue", "--id", id, "--apply", "--positions", positions}, flags...)...)
 }
 
 // TestCost_TenTimesTheHistory runs the everyday commands on two sites whose recent days are the same. It compares each
@@ -104,18 +110,31 @@ func queueFiveEvents(s *site, id string) {
 func TestCost_TenTimesTheHistory(t *testing.T) {
 	pgtest.SkipIfSampled(t, "TestCost_FlatOverHistory")
 	t.Parallel()
+	for name, statistics := range map[string]string{"with statistics": `select`, "without": forgetStatisticsSQL} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			compareYoungWithOld(t, statistics)
+		})
+	}
+}
+
+// compareYoungWithOld runs a statement about the statistics before each command.
+func compareYoungWithOld(t *testing.T, statistics string) {
+	t.Helper()
 	server, today := countingServer(t), dayAtItsNoon(t)
 	young := newAgedSite(t, server.URL("young"), today, youngDays)
 	old := newAgedSite(t, server.URL("old"), today, oldDays)
 	for _, c := range everydayCommands(today) {
-		before, after := c.measure(young), c.measure(old) // outside the subtest, so that -run leaves out no step
+		// This is outside the subtest, so that -run leaves out no step.
+		before, after := c.measure(young, statistics), c.measure(old, statistics)
 		t.Run(cmp.Or(c.name, c.line), func(t *testing.T) {
 			t.Logf("%v after %d days, %v after %d", totalCost(before), youngDays, totalCost(after), oldDays)
 			for sql, cost := range after {
 				if c.spares != "" && strings.Contains(sql, c.spares) {
 					t.Errorf("runs %.300s", sql)
 				}
-				if c.grows(sql, before[sql], cost) {
+				isExcused := statistics == forgetStatisticsSQL && (c.needsStatistics || looksAtEachReplay.MatchString(sql))
+				if !isExcused && !takesSample.MatchString(sql) && c.grows(sql, before[sql], cost) {
 					t.Errorf("grows from %v to %v: %.300s", before[sql], cost, sql)
 				}
 			}
@@ -134,8 +153,13 @@ func (c statementCost) String() string {
 var looksAtEachReplay = regexp.MustCompile(strings.Join([]string{
 	`select numero, execucao_id, restante from verificacao`, // a revert, at the checks that it may reopen
 	`filter \(where reprocessamento_retido`,                 // doctor, at what could be removed
+	`as name, simulation.manipulador as handler`,            // the status, at the newest 200 findings
+	`delete from efeito_devido debt`,                        // an apply, at those that may owe something
 	`from expurga_efeitos_de_replays`,                       // a purge, at the lists of effects
 }, "|"))
+
+// takesSample finds the statements that read up to 10,000 events at each end of the archive. The young one has fewer.
+var takesSample = regexp.MustCompile(`order by posicao desc limit \$\d+\) event where tipo`)
 
 // grows reports whether a statement costs more on the old site than deeper indexes and chance explain.
 func (c everydayCommand) grows(sql string, young, old statementCost) bool {
@@ -176,11 +200,15 @@ const statementCostsSQL = `
 	group by 1`
 
 // measure runs the command, and returns its costs by statement.
-func (c everydayCommand) measure(s *site) map[string]statementCost {
+func (c everydayCommand) measure(s *site, statistics string) map[string]statementCost {
 	s.t.Helper()
 	if c.prepare != nil {
 		c.prepare(s)
 	}
+	if c.lineOf != nil {
+		c.line = c.lineOf(s)
+	}
+	s.exec(statistics)
 	s.exec(`select counting.pg_stat_statements_reset()`)
 	if r := s.want(c.exit, strings.Fields(c.line)...); !strings.Contains(r.out, c.says) {
 		s.t.Fatalf("reprise %s does not say %q:\n%s", c.line, c.says, r.out)

@@ -79,7 +79,8 @@ const agedConsumerSQL = `
 	set local session_replication_role = replica;
 	create temp table e on commit drop as
 	select *, (payload->>'cents')::int * 5 / 100 as fee from evento_arquivado
-	where ocorrido_em not between {today} - interval '48h' and {today} - interval '24h' order by posicao;
+	where ocorrido_em not between {today} - interval '48h' and {today} - interval '24h'
+		or pedido_id = '` + longLivedKey + `' order by posicao;
 	insert into fees select distinct on (1) substr(pedido_id, 7)::bigint, fee, versao from e order by 1, 3 desc;
 	insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, resultado, criado_em,
 		atualizado_em, primeira_tentativa_em, tentativa_em, ao_falhar, conteudo, conteudo_hash, desfecho)

@@ -75,6 +75,7 @@ func newReplayApprove(a *app.App) *cobra.Command {
 			if err != nil || dry {
 				return err
 			}
+			approval.Outline = preview.Outline
 			return approveSimulation(a, cmd, approval, throttle, preview)
 		},
 	}
@@ -117,6 +118,9 @@ func showApproval(a *app.App, cmd *cobra.Command, approval record.Approval, isDr
 		printApproval(a, a.SheetOf(p.Simulation.Handler), p)
 	}
 	isAgreed, err := confirmWarnings(a, cmd, p.Warnings, mayAsk)
+	if isAgreed { // The person may have taken hours.
+		p.Outline = nil
+	}
 	if err == nil && !isDry {
 		err = refuseStoppedPlan(p, isAgreed, approval.Accepted)
 	}

@@ -66,7 +66,7 @@ func TestCost_RoundTripsOfShortCommands(t *testing.T) {
 	s := newSite(t, ledger.Keep, "")
 	var replies atomic.Int64
 	address := s.countingAddress(&replies)
-	for command, most := range map[string]int64{"status": 14, "run --once": 58} {
+	for command, most := range map[string]int64{"status": 13, "run --once": 38} {
 		// On a busy machine a heartbeat or a further connection adds to a count, and nothing takes from it.
 		var counts []int64
 		for len(counts) < 10 && (counts == nil || replies.Load() > most) {

@@ -15,7 +15,9 @@ const simulatedCountersSQL = `select coalesce(resumo -> 'Effects', '{}') from re
 
 // leftOutEffectsSQL counts, by kind, the effects that a simulation would send for some keys.
 const leftOutEffectsSQL = `
-	with left_out as materialized (select posicao from evento_arquivado where pedido_id = any(@keys::text[]))
+	with left_out as materialized (
+		select posicao from unnest(@keys::text[]) asked(key),
+			lateral (select posicao from evento_arquivado where pedido_id = asked.key offset 0) event)
 	select list.tipo_efeito, count(*)
 	from reprocessamento_efeito list, unnest(list.posicoes) effect(posicao)
 	where list.execucao_id = @simulation and list.destino = 'applied'

@@ -37,6 +37,9 @@ type Approval struct {
 	Shown []Question
 	// CoveredKinds are the stored kinds of which the approver says that the ledger has all that left in the scope.
 	CoveredKinds []string
+	// Outline is that of a preview of this very approval, if nobody has been waited for since. It spares the approval
+	// a second search through the whole scope.
+	Outline *ApprovalPreview `json:"-"`
 }
 
 // KindToSend describes the effects of one kind that an approval would send.

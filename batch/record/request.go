@@ -48,6 +48,9 @@ type Preview struct {
 
 // ApprovalPreview describes the apply that an approval would start.
 type ApprovalPreview struct {
+	// Outline is the part that decides the approval, as it was before the rest was added.
+	Outline *ApprovalPreview `json:"-"`
+
 	Simulation  Replay
 	NewID       string
 	Totals      DiffTotals

@@ -1,8 +1,121 @@
 -- The search for a repair's requests takes many effects at once.
 drop function ESQUEMA.reparo_parecido(text, text, jsonb, boolean);
 
+-- A queue is often empty when it is analyzed. The planner then took this index for a search by position too, and read
+-- all of it each time. Only a query that names a partition can use it now.
+drop index ESQUEMA.efeito_espera_fila_idx;
+create index efeito_espera_fila_idx on ESQUEMA.efeito_espera (particao, fila, execucao_id, vez, posicao)
+    where particao is not null;
+
+-- A repair finds its plans and their applies by the beginning of the plan's id, several times in each run.
+create index reprocessamento_plano_idx on ESQUEMA.reprocessamento (coalesce(simulacao_id, id) text_pattern_ops);
+
 -- Copies from schema/functions, written by scripts/migration.
 set local check_function_bodies = off;
+
+-- Source: functions/consumer/efeito_conclui.sql
+create or replace function ESQUEMA.efeito_conclui(p_chave text, p_dono uuid, p_resposta text default null) returns text
+    language plpgsql set search_path = pg_catalog, pg_temp set enable_seqscan = off set jit = off as $$
+declare
+    recibo jsonb := ESQUEMA.efeito_resposta(p_resposta);
+    e ESQUEMA.efeito_aplicado;
+begin
+    if current_setting('synchronous_commit') = 'off' then
+        set local synchronous_commit = on;
+    end if;
+    for passo in 1..2 loop -- the second for a row that was lost
+        update ESQUEMA.efeito_aplicado a
+        set estado = 'concluido', desfecho = 'aplicado', resultado = recibo, reenvio = false, reservada_ate = null,
+            quarentena_ate = null, deduplicador = null, atualizado_em = clock_timestamp()
+        -- "is true" keeps the planner from the index of all reservations.
+        where a.chave = p_chave and (a.dono = p_dono::text and a.estado = 'reservado') is true;
+        if found then
+            return 'aplicado';
+        end if;
+        e := ESQUEMA.efeito_travado(p_chave, p_dono);
+    end loop;
+    if e.dono = p_dono::text and e.estado = 'concluido' and e.desfecho is distinct from 'recusado' then
+        return 'aplicado';
+    end if;
+    insert into ESQUEMA.efeito_ocorrencia (chave, execucao_id, dono, tipo, detalhe, resposta)
+    values (p_chave, e.execucao_id, p_dono, 'resposta-tardia', 'conclusao: ', recibo);
+    return 'resposta-tardia';
+end
+$$;
+
+-- Source: functions/consumer/efeito_falha.sql
+create or replace function ESQUEMA.efeito_falha(
+    p_chave text, p_dono uuid, p_falha text, p_motivo text default null, p_detalhe text default null,
+    p_resposta text default null, p_espera_ms bigint default null, p_prazo_ms bigint default null,
+    p_tentativas int default null, out situacao text, out motivo text)
+    language plpgsql set search_path = pg_catalog, pg_temp set enable_seqscan = off set jit = off as $$
+declare
+    e ESQUEMA.efeito_aplicado := ESQUEMA.efeito_travado(p_chave, p_dono);
+    agora timestamptz := clock_timestamp();
+    quarentena interval := coalesce(date_part('epoch', e.quarentena_ate - e.tentativa_em), 300) * interval '1 s';
+    causa text := left(coalesce(nullif(p_motivo, ''), 'erro-desconhecido'), 128); -- 512 bytes at most
+    texto text := concat_ws(': ', causa, left(nullif(p_detalhe, ''), 4096));
+    recibo jsonb := ESQUEMA.efeito_resposta(p_resposta);
+begin
+    if (p_falha in ('nao-enviado', 'recusado', 'falha-ambigua')) is not true then
+        raise invalid_parameter_value using message = 'a failure is nao-enviado, recusado or falha-ambigua';
+    end if;
+    if current_setting('synchronous_commit') = 'off' then
+        set local synchronous_commit = on;
+    end if;
+    if p_falha = 'recusado' then
+        recibo := jsonb_build_object('motivo', causa)
+            || case when recibo is null then '{}' else jsonb_build_object('resposta', recibo) end;
+    end if;
+    if e.dono is distinct from p_dono::text or e.estado <> 'reservado' then
+        if not exists (select from ESQUEMA.efeito_ocorrencia o where o.chave = p_chave and o.dono = p_dono::text
+                and (o.tipo = p_falha or p_falha = 'recusado' and starts_with(o.detalhe, 'recusa-apos-duvida'))) then
+            situacao := 'resposta-tardia';
+            insert into ESQUEMA.efeito_ocorrencia (chave, execucao_id, dono, tipo, detalhe, resposta)
+            values (p_chave, e.execucao_id, p_dono, situacao, p_falha || ': ' || texto, recibo);
+            return;
+        end if;
+    else
+        -- The refusal of one request says nothing about an earlier one.
+        if p_falha = 'recusado' and (e.anterior_viva or e.tentativas > 1 and not e.reenvio) then
+            p_falha := 'falha-ambigua';
+            causa := 'recusa-apos-duvida';
+            texto := causa || ': ' || texto;
+            recibo := recibo -> 'resposta';
+        end if;
+        if p_falha = 'nao-enviado' then
+            update ESQUEMA.efeito_aplicado a
+            set dono = null, livre = true, tentativas = e.tentativas - 1, pode_ter_saido = e.tentativas > 1,
+                atualizado_em = agora
+            where a.chave = p_chave returning * into strict e;
+        elsif p_falha = 'recusado' then
+            update ESQUEMA.efeito_aplicado a
+            set estado = 'concluido', desfecho = 'recusado', resultado = recibo, reenvio = false, reservada_ate = null,
+                quarentena_ate = null, deduplicador = null, atualizado_em = agora
+            where a.chave = p_chave returning * into strict e;
+        else
+            e.motivo := case
+                when e.ao_falhar <> 'liberar' or causa = 'recusa-apos-duvida' then causa
+                when coalesce(p_tentativas, 5) <= e.tentativas then 'tentativas-esgotadas'
+                when e.deduplica_ate < agora + (coalesce(p_prazo_ms, 10000) + 10000) * interval '1 ms'
+                    then 'janela-encerrada' end;
+            update ESQUEMA.efeito_aplicado a
+            set estado = case when e.motivo is null then 'reservado' else 'incerto' end, livre = e.motivo is null,
+                motivo = e.motivo, quarentena_ate = agora + quarentena,
+                consultar_em = case when e.ao_falhar = 'consultar' then agora + interval '1 minute' end,
+                espera = least((e.deduplica_ate - agora) / 2, case when causa = 'anterior-em-curso'
+                    then quarentena + interval '10 s' else coalesce(p_espera_ms, 0) * interval '1 ms' end),
+                dono = null, reenvio = false, atualizado_em = agora
+            where a.chave = p_chave returning * into strict e;
+        end if;
+        insert into ESQUEMA.efeito_ocorrencia (chave, execucao_id, dono, tipo, detalhe, resposta)
+        values (p_chave, e.execucao_id, p_dono, p_falha, texto, recibo);
+    end if;
+    situacao := case when e.estado = 'incerto' then 'incerto' when e.desfecho = 'recusado' then 'recusado'
+        else 'em-andamento' end;
+    motivo := coalesce(e.motivo, case when p_falha = 'nao-enviado' then p_falha else causa end);
+end
+$$;
 
 -- Source: functions/ledger/efeito_aplicado_apagada.sql
 create or replace function ESQUEMA.efeito_aplicado_apagada() returns trigger language plpgsql
@@ -385,6 +498,189 @@ begin atomic
             'saldo|sum|tax|total|valor|versao|version)_'))
     group by 1;
 end;
+
+-- Source: functions/review/efeito_decide.sql
+create or replace function ESQUEMA.efeito_decide(p_chave text, p_decisao text, p_nota text, p_vista timestamptz, p_forcar boolean,
+        p_origem text, p_espera interval,
+        out situacao text, out estado text, out restante float8, out id bigint, out revisor text, out forcada boolean, out motivo text,
+        out criado_em timestamptz, out hash_anterior bytea, out hash bytea)
+    language plpgsql security definer set search_path = pg_catalog, pg_temp
+    set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
+#variable_conflict use_column
+declare
+    linha record;
+    registro ESQUEMA.efeito_revisao;
+    a_dois boolean;
+    aguarda boolean := false;
+    recusado ESQUEMA.efeito_aplicado;
+    espera ESQUEMA.efeito_espera;
+    verbo text := p_decisao;
+begin
+    if p_decisao is null or p_decisao not in ('confirmar', 'reenviar', 'descartar') then
+        raise exception 'decision %: confirmar, reenviar or descartar', p_decisao using errcode = 'invalid_parameter_value';
+    end if;
+    if coalesce(btrim(p_nota, E' \t\r\n\v\f'), '') = '' then
+        situacao := 'sem-nota';
+        return;
+    end if;
+    perform ESQUEMA.efeito_revisao_espera();
+    if p_decisao = 'descartar' then
+        select w.* into espera from ESQUEMA.efeito_espera_execucoes() x(id), ESQUEMA.evento_arquivado a, ESQUEMA.efeito_espera w
+        where a.id = substring(p_chave from '^(.*):') and (w.execucao_id, w.posicao, w.chave) = (x.id, a.posicao, p_chave)
+          and w.desde = p_vista;
+        if found then
+            -- An uncertain row passes an emergency stop. It is discarded below, and nobody sees it before.
+            insert into ESQUEMA.efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo, tentativas,
+                pode_ter_saido, atualizado_em)
+            values (p_chave, substring(p_chave from '^(.*):'), espera.tipo_efeito, 'incerto',
+                split_part(espera.execucao_id, '/', 1), 'aguardava', 0, false, p_vista)
+            on conflict (chave) do nothing;
+        end if;
+    end if;
+    -- An owed effect has no row yet. Nothing of it has left, so it has no quarantine.
+    insert into ESQUEMA.efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo, tentativas,
+        pode_ter_saido, atualizado_em, quarentena_ate, conteudo)
+    select d.chave, substring(d.chave from '^(.*):'), d.tipo_efeito, 'incerto', d.execucao_id, 'devido', 0, false, d.desde,
+        d.desde, ESQUEMA.efeito_devido_conteudo(d)::jsonb
+    from ESQUEMA.efeito_dividas(p_chave) d where p_chave is not null and d.desde = p_vista
+        -- The search for debts is dear, and this spares it a row that exists.
+        and not exists (select from ESQUEMA.efeito_aplicado where chave = p_chave)
+        -- A correction depends on what was told last, so only a plan can send it.
+        and (p_decisao <> 'reenviar' or ESQUEMA.efeito_devido_conteudo(d) is not null and not exists (
+            select from ESQUEMA.reprocessamento r, jsonb_each(r.politica) k(tipo, regra)
+            where r.id = d.execucao_id and d.tipo_efeito in (k.regra ->> 'Correction', k.regra ->> 'Retraction')))
+        -- After a restore it may have left after all. A run then puts it into review.
+        and not exists (select from ESQUEMA.efeito_duvida x, ESQUEMA.evento_arquivado a
+            where a.posicao = d.posicao and x.motivo = 'restaurado'
+                and ESQUEMA.efeito_duvida_cobre(x, a.ocorrido_em, a.posicao, a.pedido_id))
+    limit 1
+    on conflict (chave) do nothing;
+    select e.estado, e.motivo, e.atualizado_em, e.livre, e.pode_ter_saido, greatest(0, extract(epoch from coalesce(e.quarentena_ate,
+            e.atualizado_em + greatest(p_espera, interval '5 minutes')) - clock_timestamp()))::float8 as quarentena
+    into linha from ESQUEMA.efeito_aplicado e where e.chave = p_chave for update;
+    estado := linha.estado;
+    select * into recusado from (select * from ESQUEMA.efeito_aplicado where chave = p_chave offset 0) e
+    where e.chave = p_chave and e.desfecho = 'recusado' and case p_decisao
+        when 'reenviar' then e.conteudo is distinct from ESQUEMA.expurgo_marca()
+        else true end;
+    if found then
+        linha.motivo := 'recusado';
+        -- Earlier versions took the refusal of a retry for final. The attempt before it may have acted: that needs force.
+        linha.quarentena := (p_decisao <> 'confirmar' and recusado.tentativas > 1 and recusado.anterior_viva is null)::int;
+    elsif p_decisao = 'descartar' and (linha.estado = 'reservado' and linha.livre or linha.motivo = 'aguardava') then
+        linha.motivo := 'aguardava';
+        aguarda := true;
+        if not linha.pode_ter_saido then
+            linha.quarentena := 0;
+        end if;
+        if espera.chave is not null then -- each try changes the row, and the effect still waits as it was seen
+            p_vista := linha.atualizado_em;
+        end if;
+    end if;
+    if linha.estado is null then
+        situacao := 'nao-incerto';
+        return;
+    elsif linha.estado <> 'incerto' and recusado.chave is null and not aguarda or linha.atualizado_em is distinct from p_vista then
+        situacao := 'mudou';
+        return;
+    elsif linha.quarentena > 0 and p_forcar is not true then
+        situacao := 'quarentena';
+        restante := linha.quarentena;
+        return;
+    end if;
+
+    a_dois := exists (select from ESQUEMA.quatro_olhos q
+        where q.acao = 'reenviar' and p_decisao = 'reenviar' or q.acao = 'forcar' and linha.quarentena > 0);
+    if a_dois and not exists (select from ESQUEMA.efeito_revisao r
+            where r.chave = p_chave and r.decisao = 'pedir-' || p_decisao and r.versao_vista = p_vista and r.revisor <> session_user) then
+        if exists (select from ESQUEMA.efeito_revisao r
+                where r.chave = p_chave and r.decisao = 'pedir-' || p_decisao and r.versao_vista = p_vista) then
+            situacao := 'pedido-antes';
+            return;
+        end if;
+        verbo := 'pedir-' || p_decisao;
+    end if;
+    registro := ESQUEMA.efeito_revisao_acrescenta(p_chave, verbo, coalesce(p_origem, ''), p_nota, linha.quarentena > 0, linha.estado,
+        linha.motivo, p_vista);
+    situacao := case when verbo = p_decisao then 'decidido' else 'pedido' end;
+    if verbo = 'reenviar' and recusado.chave is not null then
+        update ESQUEMA.efeito_aplicado e
+        set estado = 'reservado', desfecho = null, resultado = null, dono = null, livre = true, reenvio = true,
+            reaberto = true, tentativas = 0, pode_ter_saido = false, motivo = null, atualizado_em = registro.criado_em
+        where e.chave = recusado.chave;
+    elsif verbo = 'reenviar' then
+        -- One more send is allowed. The row is in the ledger's hands from now on: a consumer without tokens that deletes it
+        -- only gives it back.
+        update ESQUEMA.efeito_aplicado e
+        set estado = 'reservado', dono = null, livre = true, reenvio = true,
+            primeira_tentativa_em = coalesce(e.primeira_tentativa_em, e.criado_em),
+            motivo = null, atualizado_em = registro.criado_em
+        where e.chave = p_chave;
+    elsif verbo = p_decisao then
+        update ESQUEMA.efeito_aplicado e
+        set estado = 'concluido', desfecho = case p_decisao when 'confirmar' then 'confirmado' else 'descartado' end,
+            pode_ter_saido = e.pode_ter_saido or p_decisao = 'confirmar', livre = false, reenvio = false,
+            -- Later effects must not quote a refusal as the answer. Its occurrence keeps it.
+            resultado = case when p_decisao <> 'confirmar' or recusado.chave is null then e.resultado end,
+            motivo = null, atualizado_em = registro.criado_em
+        where e.chave = p_chave;
+    end if;
+    restante := 0;
+    id := registro.id;
+    revisor := registro.revisor;
+    forcada := registro.forcada;
+    motivo := registro.motivo_antes;
+    criado_em := registro.criado_em;
+    hash_anterior := registro.hash_anterior;
+    hash := registro.hash;
+end
+$$;
+revoke execute on function ESQUEMA.efeito_decide(text, text, text, timestamptz, boolean, text, interval) from public;
+
+-- Source: functions/review/efeito_revisao_acrescenta.sql
+create or replace function ESQUEMA.efeito_revisao_acrescenta(p_chave text, p_decisao text, p_origem text, p_nota text, p_forcada boolean,
+        p_estado text, p_motivo text, p_vista timestamptz)
+    returns ESQUEMA.efeito_revisao language plpgsql set search_path = pg_catalog, pg_temp
+    set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
+declare
+    anterior bytea;
+    agora timestamptz;
+    nova ESQUEMA.efeito_revisao;
+begin
+    perform ESQUEMA.efeito_revisao_espera();
+    select hash into anterior from ESQUEMA.efeito_revisao order by id desc limit 1;
+    anterior := coalesce(anterior, '');
+    agora := clock_timestamp();
+    insert into ESQUEMA.efeito_revisao (chave, decisao, revisor, origem, nota, forcada, estado_antes, motivo_antes, versao_vista,
+        criado_em, hash_anterior, hash)
+    values (p_chave, p_decisao, session_user, p_origem, p_nota, p_forcada, p_estado, p_motivo, p_vista, agora, anterior,
+        ESQUEMA.efeito_revisao_hash(anterior, array[p_chave, p_decisao, session_user::text, p_origem, p_nota, p_forcada::text,
+            p_estado, coalesce('+' || p_motivo, '-'), ESQUEMA.efeito_revisao_instante(p_vista), ESQUEMA.efeito_revisao_instante(agora)]))
+    returning * into nova;
+    return nova;
+end
+$$;
+revoke execute on function ESQUEMA.efeito_revisao_acrescenta(text, text, text, text, boolean, text, text, timestamptz) from public;
+
+-- Source: functions/waiting/efeito_espera_atras.sql
+create or replace function ESQUEMA.efeito_espera_atras(p_chave text) returns bigint
+    language plpgsql stable set search_path = pg_catalog, pg_temp
+    set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
+begin
+    if not exists (select from ESQUEMA.efeito_espera) then
+        return 0;
+    end if;
+    return (select count(distinct w.chave)
+    from ESQUEMA.efeito_espera_execucoes() x(id),
+        (select * from ESQUEMA.efeito_aplicado where chave = p_chave offset 0) f,
+        lateral (select * from ESQUEMA.evento_arquivado where id = f.evento_id offset 0) a,
+        lateral (select posicao from ESQUEMA.evento_arquivado
+            where pedido_id = a.pedido_id and versao >= a.versao and x.id is not null offset 0) e,
+        lateral (select * from ESQUEMA.efeito_espera where execucao_id = x.id and posicao = e.posicao offset 0) w
+    where (f.estado <> 'concluido' or f.desfecho = 'recusado') and f.tipo_efeito = any(w.segue)
+      and (e.posicao = a.posicao) = (w.atras_posicao = w.posicao));
+end
+$$;
 
 reset check_function_bodies;
 -- End of the copies.

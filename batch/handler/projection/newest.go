@@ -9,13 +9,15 @@ import (
 	"reprise.dev/reprise/batch/record/scopesql"
 )
 
-// NewestSQL finds the newest version of each of some keys within a scope, among the events of some types.
+// NewestSQL finds the newest version of each of some keys within a scope, among the events of some types. The
+// planner takes "is not null" for nearly always true. If it expected one match, it would read and sort a whole history.
 const NewestSQL = `
 	select u.pedido_id, n.versao
 	from unnest(@keys::text[]) u(pedido_id)
 	cross join lateral (
 		select event.versao from evento_arquivado event
-		where event.pedido_id = u.pedido_id and event.tipo = any(@types::text[]) and` + scopesql.HasEventOfKey + `
+		where event.pedido_id = u.pedido_id
+			and (case when event.tipo = any(@types::text[]) and` + scopesql.HasEvent + ` then true end) is not null
 		order by event.versao desc limit 1) n`
 
 // GivenBy returns the arguments of a statement that takes keys and their new states.

@@ -137,11 +137,13 @@ const recheckBlockingDaySQL = `
 // begun. Such a simulation has seen the apply's values, so it does not list the faults that the revert brings back.
 const recheckAfterRevertSQL = `
 	update verificacao verdict set refazer = true
-	from reprocessamento apply, reprocessamento simulation
-	where apply.id = @apply and apply.revertido_em is not null and not apply.revertendo
-		and simulation.manipulador = apply.manipulador and simulation.faixa && apply.faixa
-		and coalesce(simulation.terminado_em, 'infinity') > apply.criado_em
-		and verdict.execucao_id = simulation.id and verdict.removida_em is null and verdict.estado <> 'substituida'`
+	where verdict.removida_em is null and verdict.estado <> 'substituida' and verdict.execucao_id = any(array(
+		select simulation.id from reprocessamento apply, lateral (
+			select id from reprocessamento
+			where manipulador = apply.manipulador and faixa && apply.faixa
+				and coalesce(terminado_em, 'infinity') > apply.criado_em
+			offset 0) simulation
+		where apply.id = @apply and apply.revertido_em is not null and not apply.revertendo))`
 
 // watchedChecksSQL returns the checks that may have to be repeated. Only the newest check of each day is considered.
 // That check is returned if it is marked as outdated, or if the day's events are due to be counted again.

@@ -89,7 +89,7 @@ func (rows watchedRows) areReadOneByOne() bool {
 // readingLimitsSQL holds until the rollback to the step's savepoint.
 const readingLimitsSQL = `
 	select set_config('transaction_read_only', 'on', true), set_config('jit', 'off', true),
-		set_config('statement_timeout', '10min', true)`
+		set_config('statement_timeout', '10min', true), ` + teamsql.PreferIDsSQL
 
 // snapshotSQL has another result as soon as any other transaction has ended. Under a stricter isolation it would not,
 // so it then has none.

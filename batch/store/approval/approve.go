@@ -19,10 +19,14 @@ import (
 // the part that the approver leaves out. With four-eyes on, the database role that requested the simulation cannot
 // approve it. If a key of the configuration has changed that the approver has not accepted, it refuses.
 func (s Approver) ApproveAs(ctx context.Context, a record.Approval) (record.Replay, error) {
-	preview, err := s.outlineApproval(ctx, a)
-	if err != nil {
-		return record.Replay{}, err
+	if a.Outline == nil {
+		outline, err := s.outlineApproval(ctx, a)
+		if err != nil {
+			return record.Replay{}, err
+		}
+		a.Outline = &outline
 	}
+	preview := *a.Outline
 	request, apply, err := s.prepareApply(ctx, preview, a.Accepted, false)
 	if err != nil {
 		return record.Replay{}, err

@@ -26,6 +26,7 @@ func (s Approver) PreviewOf(ctx context.Context, approved record.Approval) (reco
 	if err != nil {
 		return preview, err
 	}
+	preview.Outline = new(preview)
 	edited, err := s.warnOfRows(ctx, &preview)
 	if err != nil {
 		return preview, err

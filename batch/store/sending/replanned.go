@@ -3,6 +3,7 @@ package sending
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -33,7 +34,8 @@ const replannedStepSQL = `
 // refuseReplannedStep keeps a confirmation from vouching for values that never left. A refused first step has not
 // begun, so a later plan may have given its row others, and sums and later steps would go by those.
 func refuseReplannedStep(ctx context.Context, tx pgx.Tx, decision ledger.Decision) error {
-	if decision.Verdict != ledger.Confirm {
+	event, _, _ := ledger.SplitKey(decision.Key)
+	if mayBeOfRepair := strings.Contains(event, "/"); decision.Verdict != ledger.Confirm || !mayBeOfRepair {
 		return nil
 	}
 	var isReplanned bool

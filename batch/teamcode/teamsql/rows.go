@@ -13,6 +13,10 @@ func RowsWithIDsSQL(query string) string {
 		"\n) reprise_row where reprise_row.id = any($1)"
 }
 
+// PreferIDsSQL is a column that prepares a transaction for [RowsWithIDsSQL]. The plan has read those rows, so they are
+// in memory. With the costs of a disk, the server would rather read the query's whole range for each few of them.
+const PreferIDsSQL = `set_config('random_page_cost', least(current_setting('seq_page_cost')::float8, 1)::text, true)`
+
 // ListOfIDs returns the parameters of [RowsWithIDsSQL].
 func ListOfIDs(ids []string) [][]byte {
 	list := []byte{'{'}

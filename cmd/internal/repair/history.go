@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -110,14 +111,25 @@ func (h History) Unapproved() string {
 	return h.Record[len(h.Record)-1].Plan
 }
 
+// entriesSQL joins the effects "entry" of the row "event" and the kind "kind.name". No index has the event alone, so
+// a plain join would read the whole ledger.
+const entriesSQL = `
+	lateral (
+		select * from efeito_aplicado where chave = event.id || ':' || kind.name
+		union all
+		select * from efeito_aplicado
+		where evento_id = event.id and tipo_efeito = kind.name and chave <> evento_id || ':' || tipo_efeito
+		offset 0) entry`
+
 const movedSQL = `
 	select exists (
-		select from evento_arquivado event join efeito_aplicado f on f.evento_id = event.id
-		where f.atualizado_em > @queued_at and` + scopesql.HasEvent + `)`
+		select from evento_arquivado event, unnest(@kinds::text[]) kind(name),` + entriesSQL + `
+		where entry.atualizado_em > @queued_at and` + scopesql.HasEvent + `)`
 
 // HasLedgerMoved reports whether an effect of a simulation's events was seeded, sent or decided since it was queued.
 func HasLedgerMoved(ctx context.Context, q db.Querier, simulation record.Replay) (moved bool, err error) {
-	args := scopesql.Args(simulation.Scope, pgx.StrictNamedArgs{"queued_at": simulation.CreatedAt})
+	kinds := record.KindNames(simulation.Rules, slices.Collect(maps.Keys(simulation.Rules))...)
+	args := scopesql.Args(simulation.Scope, pgx.StrictNamedArgs{"queued_at": simulation.CreatedAt, "kinds": kinds})
 	err = q.QueryRow(ctx, movedSQL, args).Scan(&moved)
 	return moved, err
 }

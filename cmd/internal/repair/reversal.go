@@ -14,14 +14,16 @@ import (
 const reversedSQL = query.SelectReplaysSQL + `
 	where starts_with(simulacao_id, 'repair-') and id in (
 		with correcting as (select * from unnest($2::text[], $3::text[]) u(kind, corrected))
-		select sent.execucao_id
+		select entry.execucao_id
 		from reprocessamento_efeito planned
 		join correcting on correcting.kind = planned.tipo_efeito
 		cross join unnest(planned.posicoes) position
-		join evento_arquivado event on event.posicao = position
-		join efeito_aplicado sent on sent.evento_id = event.id and sent.desfecho in ('aplicado', 'confirmado')
-		where planned.execucao_id = $1 and planned.destino = 'applied' and (sent.tipo_efeito = correcting.corrected
-			or sent.tipo_efeito in (select kind from correcting other where other.corrected = correcting.corrected)))
+		join evento_arquivado event on event.posicao = position,
+		lateral (
+			select correcting.corrected
+			union select other.kind from correcting other where other.corrected = correcting.corrected
+		) kind(name),` + entriesSQL + `
+		where planned.execucao_id = $1 and planned.destino = 'applied' and entry.desfecho in ('aplicado', 'confirmado'))
 	order by criado_em desc`
 
 // Reversed returns the applies of earlier repairs, of any scope, whose effects a simulation would correct or retract.

@@ -1,6 +1,6 @@
 -- Records that the provider acted. It may be repeated.
 create or replace function ESQUEMA.efeito_conclui(p_chave text, p_dono uuid, p_resposta text default null) returns text
-    language plpgsql set search_path = pg_catalog, pg_temp set enable_seqscan = off as $$
+    language plpgsql set search_path = pg_catalog, pg_temp set enable_seqscan = off set jit = off as $$
 declare
     recibo jsonb := ESQUEMA.efeito_resposta(p_resposta);
     e ESQUEMA.efeito_aplicado;

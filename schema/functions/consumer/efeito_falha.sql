@@ -3,7 +3,7 @@ create or replace function ESQUEMA.efeito_falha(
     p_chave text, p_dono uuid, p_falha text, p_motivo text default null, p_detalhe text default null,
     p_resposta text default null, p_espera_ms bigint default null, p_prazo_ms bigint default null,
     p_tentativas int default null, out situacao text, out motivo text)
-    language plpgsql set search_path = pg_catalog, pg_temp set enable_seqscan = off as $$
+    language plpgsql set search_path = pg_catalog, pg_temp set enable_seqscan = off set jit = off as $$
 declare
     e ESQUEMA.efeito_aplicado := ESQUEMA.efeito_travado(p_chave, p_dono);
     agora timestamptz := clock_timestamp();

@@ -10,7 +10,8 @@ create or replace function ESQUEMA.efeito_decide(p_chave text, p_decisao text, p
         p_origem text, p_espera interval,
         out situacao text, out estado text, out restante float8, out id bigint, out revisor text, out forcada boolean, out motivo text,
         out criado_em timestamptz, out hash_anterior bytea, out hash bytea)
-    language plpgsql security definer set search_path = pg_catalog, pg_temp set plan_cache_mode = force_custom_plan as $$
+    language plpgsql security definer set search_path = pg_catalog, pg_temp
+    set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
 #variable_conflict use_column
 declare
     linha record;
@@ -48,6 +49,8 @@ begin
     select d.chave, substring(d.chave from '^(.*):'), d.tipo_efeito, 'incerto', d.execucao_id, 'devido', 0, false, d.desde,
         d.desde, ESQUEMA.efeito_devido_conteudo(d)::jsonb
     from ESQUEMA.efeito_dividas(p_chave) d where p_chave is not null and d.desde = p_vista
+        -- The search for debts is dear, and this spares it a row that exists.
+        and not exists (select from ESQUEMA.efeito_aplicado where chave = p_chave)
         -- A correction depends on what was told last, so only a plan can send it.
         and (p_decisao <> 'reenviar' or ESQUEMA.efeito_devido_conteudo(d) is not null and not exists (
             select from ESQUEMA.reprocessamento r, jsonb_each(r.politica) k(tipo, regra)
@@ -62,7 +65,7 @@ begin
             e.atualizado_em + greatest(p_espera, interval '5 minutes')) - clock_timestamp()))::float8 as quarentena
     into linha from ESQUEMA.efeito_aplicado e where e.chave = p_chave for update;
     estado := linha.estado;
-    select * into recusado from ESQUEMA.efeito_aplicado e
+    select * into recusado from (select * from ESQUEMA.efeito_aplicado where chave = p_chave offset 0) e
     where e.chave = p_chave and e.desfecho = 'recusado' and case p_decisao
         when 'reenviar' then e.conteudo is distinct from ESQUEMA.expurgo_marca()
         else true end;

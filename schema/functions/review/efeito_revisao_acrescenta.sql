@@ -1,7 +1,8 @@
 -- Appends to the chain, in the name of the role that connected.
 create or replace function ESQUEMA.efeito_revisao_acrescenta(p_chave text, p_decisao text, p_origem text, p_nota text, p_forcada boolean,
         p_estado text, p_motivo text, p_vista timestamptz)
-    returns ESQUEMA.efeito_revisao language plpgsql set search_path = pg_catalog, pg_temp set plan_cache_mode = force_custom_plan as $$
+    returns ESQUEMA.efeito_revisao language plpgsql set search_path = pg_catalog, pg_temp
+    set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
 declare
     anterior bytea;
     agora timestamptz;

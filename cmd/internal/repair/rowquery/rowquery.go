@@ -162,7 +162,7 @@ func rowOf(cells [][]byte) Row {
 // Again returns the values that the rows with some ids have now. An id that is found twice has none.
 func (q Query) Again(ctx context.Context, pool *pgxpool.Pool, ids []string) (map[string]json.RawMessage, error) {
 	var found map[string]json.RawMessage
-	limits := teamsql.SQL{Text: limitsSQL, Args: []any{"10min"}}
+	limits := teamsql.SQL{Text: limitsSQL + ", " + teamsql.PreferIDsSQL, Args: []any{"10min"}}
 	err := teamsql.Read(ctx, pool, limits, func(_ *teamsql.Session, conn *pgx.Conn) error {
 		sql := teamsql.RowsWithIDsSQL(string(q))
 		reply := conn.PgConn().ExecParams(ctx, sql, teamsql.ListOfIDs(ids), nil, nil, nil).Read()

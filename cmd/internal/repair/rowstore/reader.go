@@ -283,14 +283,12 @@ func (r Reader) eachPageOfPositions(list List, skipped *PositionSet, visit func(
 	return nil
 }
 
-// begunSQL finds those of some rows for which [Event.HasBegun] is true.
+// begunSQL finds the rows in a range for which [Event.HasBegun] is true.
 const begunSQL = `
-	select wanted.place from unnest(@positions::bigint[]) wanted(place),
-		lateral (select id from evento_arquivado where posicao = wanted.place offset 0) event
-	where exists (
-		select from unnest(@kinds::text[]) kind,
-			lateral (select * from efeito_aplicado where chave = event.id || ':' || kind offset 0) entry
-		where reparo_iniciou(execucao_id, estado, desfecho, livre, pode_ter_saido) offset 0)`
+	select event.posicao from unnest(@kinds::text[]) kind,
+		lateral (select posicao, id from evento_arquivado where posicao between @first and @last offset 0) event,
+		lateral (select * from efeito_aplicado where chave = event.id || ':' || kind offset 0) entry
+	where reparo_iniciou(execucao_id, estado, desfecho, livre, pode_ter_saido)`
 
 // skipBegunRows adds the rows that have begun to a set. That is far quicker than to read them.
 func (r Reader) skipBegunRows(ctx context.Context, skipped *PositionSet) error {
@@ -305,7 +303,7 @@ func (r Reader) skipBegunRows(ctx context.Context, skipped *PositionSet) error {
 			return nil
 		}
 		begun, err := db.Collect(ctx, r.Tx, pgx.RowTo[int64], begunSQL,
-			pgx.StrictNamedArgs{"positions": positions, "kinds": kinds})
+			pgx.StrictNamedArgs{"first": positions[0], "last": positions[len(positions)-1], "kinds": kinds})
 		for _, position := range begun {
 			skipped.Add(position)
 		}
