@@ -83,16 +83,16 @@ func everydayCommands(today time.Time) []everydayCommand {
 			s.configure("ordered = false", "ordered = true")
 			queueFiveEvents(s, "newer")
 		}},
-	}, commandsAfterRepairs(today), []everydayCommand{
 		{name: "purge --key", line: "purge --apply --key " + order},
 		{name: "purge of one more day", line: "purge --older-than 34d --apply", prepare: func(s *site) {
 			do(s, "purge --older-than 35d --apply")
 			s.exec(`vacuum analyze`)
 		}},
-		{name: "recover", exit: exitPartial, line: "recover --note restored --backup " + ago(1) + "T22:00", prepare: func(s *site) {
-			s.run("recover", "--snapshot")
-		}},
-	})
+		{
+			name: "recover", line: "recover --note restored --backup " + ago(1) + "T22:00", needsStatistics: true,
+			prepare: func(s *site) { s.run("recover", "--snapshot") },
+		},
+	}, commandsAfterRepairs(today))
 }
 
 // queueFiveEvents queues an apply of new events of the long-lived key.

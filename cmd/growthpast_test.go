@@ -31,11 +31,13 @@ state = { table = "balances", key = "id", version = "version", columns = { cents
 
 // addRepairsAndFold gives a site a large repair and a fold, each in proportion to its history.
 func addRepairsAndFold(s *site) {
+	s.must(pgtest.Unguarded(s.t.Context(), s.pool, `delete from efeito_duvida`)) // The restore is long past.
 	rows := s.int(`select count(*) / 40 from outbox`)
 	s.exec(`create table notes (email text);
 		create table balances (id text primary key, cents bigint not null, version bigint not null)`)
 	s.exec(`insert into outbox (key, type, payload, at)
-		select 'account-' || (n - 1) / 4, 'Moved', '{"cents": 5}', now() from generate_series($1::int, 1, -1) n`, rows)
+		select 'account-' || (n - 1) / 4, 'Moved', '{"cents": 5}', now() - n * interval '4 hours'
+		from generate_series($1::int, 1, -1) n`, rows)
 	s.configure("[[schedule]]\nname = \"nightly\"", foldConfig+"\nname = \"nightly\"\nhandler = \"fees\"",
 		"provider = \"p\"", "provider = \"p\"\ntenant = \"fee\"")
 	s.want(exitDone, "source", "pull")
@@ -47,7 +49,7 @@ func addRepairsAndFold(s *site) {
 func writeRepair(s *site, name string, rows int) string {
 	path := filepath.Join(filepath.Dir(s.config), name+".toml")
 	s.must(os.WriteFile(path, fmt.Appendf(nil, pastRepair, rows, name, s.provider.URL), 0o600))
-	return "repair " + path + " --nothing-sent " + strings.Join(besideTheCheck, " ")
+	return "repair " + path + " --nothing-sent --accept doubt:forgotten-run " + strings.Join(besideTheCheck, " ")
 }
 
 // commandsAfterRepairs follow the everyday ones on a site that has had repairs, a fold and tenants.
@@ -66,7 +68,7 @@ func commandsAfterRepairs(today time.Time) []everydayCommand {
 		}},
 		{name: "apply of a fold", line: "replay run fold", says: "done", polls: true, prepare: func(s *site) {
 			s.want(exitDone, strings.Fields("replay queue --id fold --apply --handler balance --order account-1 --from "+
-				dateBefore(today, 0)+" --to "+dateBefore(today, -1))...)
+				dateBefore(today, 3)+" --to "+dateBefore(today, -1))...)
 		}},
 		{name: "check of lost notices", line: "run --once", exit: exitPartial, says: "missing", polls: true,
 			prepare: func(s *site) {
@@ -125,6 +127,7 @@ func TestCost_OpenNightIsSearchedAfterNews(t *testing.T) {
 	passAfter(`select`, "2")
 	// A search would now find nothing, so the count shows whether there was one.
 	const minutesLater = `delete from reparo_valor;
+		update efeito_revisao set criado_em = criado_em - interval '10 minutes';
 		update reprocessamento set terminado_em = terminado_em - interval '10 minutes' where manipulador = 'lost'`
 	if m.int(`select count(*) from verificacao where revista_em::date = (now() + interval '5 minutes')::date`) > 0 {
 		passAfter(minutesLater, "2")

@@ -3,6 +3,7 @@ package cmd
 import (
 	"fmt"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -46,4 +47,29 @@ func TestPool_TooSmallRefused(t *testing.T) {
 		t.Errorf("%d connections", n)
 	}
 	s.wantPromises(ledger.Keep, events)
+}
+
+// TestPool_ManyReplaysEndAtOnce: each end holds a connection while it needs others, and all must get theirs.
+func TestPool_ManyReplaysEndAtOnce(t *testing.T) {
+	t.Parallel()
+	const simulations = 24
+	s := newSite(t, ledger.Keep, "")
+	s.configure("[run]", "[run]\nworkers = 1")
+	s.archive(20)
+	for number := range simulations {
+		s.want(exitDone, "replay", "queue", "--id", fmt.Sprint("s", number), "--positions", "1:20")
+	}
+	s.url += "&pool_max_conns=9"
+	obstacle, err := s.pool.Begin(t.Context())
+	s.must(err)
+	_, err = obstacle.Exec(t.Context(), `lock table reprocessamento_diff in share mode`)
+	s.must(err)
+	var pass sync.WaitGroup
+	defer pass.Wait()
+	defer func() { _ = obstacle.Rollback(t.Context()) }()
+	pass.Go(func() { s.run("run", "--once") })
+	s.until(`(select count(*) from river.river_job where kind = 'concluir' and state = 'running') = $1`, simulations)
+	s.must(obstacle.Rollback(t.Context()))
+	pass.Wait()
+	s.wantText(`select count(*)::text from reprocessamento where estado = 'concluido'`, fmt.Sprint(simulations))
 }

@@ -42,6 +42,8 @@ type Engine struct {
 
 	// wideChunks has the size of the next chunk for each apply with a slow query.
 	wideChunks sync.Map
+	// endings has a place for each replay whose end is being written.
+	endings chan struct{}
 }
 
 // Options configure an [Engine]. Zero values take the defaults of [Defaults].
@@ -113,7 +115,7 @@ func New(pool *pgxpool.Pool, store *store.Store, l *ledger.Ledger, providers map
 	e := &Engine{
 		pool: pool, store: store, writer: write.New(pool, o.Chunk, log), opts: o, log: log, host: process.New(),
 		grace:   longestCall + longestRecheck + 10*time.Second,
-		watcher: newReplayWatcher(), stopping: make(chan struct{}),
+		watcher: newReplayWatcher(), stopping: make(chan struct{}), endings: make(chan struct{}, endingsAtOnce),
 	}
 	e.sender = &send.Sender{
 		Pool: pool, Reader: store.Reader, Ledger: l, Handlers: o.Handlers, Rules: o.Rules, Providers: providers,

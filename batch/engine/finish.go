@@ -58,8 +58,30 @@ func (e *Engine) Finish(ctx context.Context, a job.FinishArgs) error {
 	return e.endReplay(ctx, r, gaps)
 }
 
+// endingsAtOnce keeps the ends of replays from waiting for each other for ever. Each holds one connection while it
+// needs two more, so many of them would take the whole pool.
+const endingsAtOnce = 2
+
+// awaitEnding returns [record.ErrStopped] if the job should come back later.
+func (e *Engine) awaitEnding(ctx context.Context) (leave func(), err error) {
+	const longestWait = time.Minute // It leaves the job most of its time.
+	select {
+	case e.endings <- struct{}{}:
+		return func() { <-e.endings }, nil
+	case <-time.After(longestWait):
+		return nil, record.ErrStopped
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
 // endReplay writes the replay's diff, its summary and its final state.
 func (e *Engine) endReplay(ctx context.Context, r record.Replay, gaps gapReport) error {
+	leave, err := e.awaitEnding(ctx)
+	if err != nil {
+		return err
+	}
+	defer leave()
 	deviating, err := e.findDeviatingRows(ctx, r)
 	if err != nil {
 		return err

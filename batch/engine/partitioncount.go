@@ -27,8 +27,8 @@ func (e *Engine) choosePartitionCount(ctx context.Context, tx pgx.Tx, r record.R
 	if err := tx.QueryRow(ctx, adjustableSQL, r.ID).Scan(&isAdjustable, &runners); err != nil || !isAdjustable {
 		return r.Partitions, err
 	}
-	// The steps of a repair file cost nothing to compute, and one chunk keeps their providers busy.
-	if !r.Abilities().ReadsLog && events <= int64(min(smallestChunk, e.opts.Chunk)) {
+	// The steps of a repair file cost nothing to compute, and a few chunks in a row keep their providers busy.
+	if !r.Abilities().ReadsLog && events <= int64(min(4*smallestChunk, e.opts.Chunk)) {
 		return 1, nil
 	}
 	// Each partition would run a slow query of its own.

@@ -328,6 +328,9 @@ func TestIndexes_AllNeeded(t *testing.T) {
 			if index == "reprocessamento_diff_sem_versao_idx" { // TestErasure_FindsEveryEffect needs it.
 				return
 			}
+			if index == "reprocessamento_plano_idx" { // TestCost_TenTimesTheHistory needs it.
+				return
+			}
 			dearer := ""
 			for what, n := range b.measure() {
 				if 4*n > 5*base[what]+20 { // a preview costs much more than an index saves

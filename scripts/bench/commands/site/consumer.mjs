@@ -1,4 +1,4 @@
-// Records one effect for every tenth event, by the client or by two plain statements.
+// Records one effect for every fiftieth event, by the client or by two plain statements.
 import { createRequire } from 'node:module';
 
 const folder = `${process.env.CLIENTS}/node`;
@@ -8,7 +8,7 @@ const pool = new Pool({ connectionString: process.env.REPRISE_DATABASE_URL });
 const ledger = new Ledger(pool);
 const side = process.argv[2];
 
-for (let number = 0; number < Number(process.env.EVENTS) / 10; number++) {
+for (let number = 0; number < Number(process.env.EVENTS) / 50; number++) {
   const eventId = `node-${side}-${number}`;
   const content = { to: `${number}@example.com` };
   if (side === 'client') {

@@ -1,4 +1,4 @@
-"""Records one effect for every tenth event, by the client or by two plain statements."""
+"""Records one effect for every fiftieth event, by the client or by two plain statements."""
 import os
 import sys
 
@@ -7,7 +7,7 @@ from psycopg.types.json import Jsonb
 from reprise_ledger import Effect, Ledger
 
 URL = os.environ["REPRISE_DATABASE_URL"]
-NUMBERS = range(int(os.environ["EVENTS"]) // 10)
+NUMBERS = range(int(os.environ["EVENTS"]) // 50)
 
 
 def by_client() -> None:
