@@ -133,7 +133,8 @@ func compareYoungWithOld(t *testing.T, statistics string) {
 				if c.spares != "" && strings.Contains(sql, c.spares) {
 					t.Errorf("runs %.300s", sql)
 				}
-				isExcused := statistics == forgetStatisticsSQL && (c.needsStatistics || looksAtEachReplay.MatchString(sql))
+				isKnown := c.needsStatistics || looksAtEachReplay.MatchString(sql)
+				isExcused := isKnown && statistics == forgetStatisticsSQL
 				if !isExcused && !takesSample.MatchString(sql) && c.grows(sql, before[sql], cost) {
 					t.Errorf("grows from %v to %v: %.300s", before[sql], cost, sql)
 				}

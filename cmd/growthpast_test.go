@@ -58,6 +58,12 @@ func commandsAfterRepairs(today time.Time) []everydayCommand {
 	small := func(flags string) func(*site) string {
 		return func(s *site) string { return writeRepair(s, "small", 20) + flags }
 	}
+	lose := func(s *site) {
+		s.must(pgtest.Unguarded(s.t.Context(), s.pool, fmt.Sprintf(`delete from efeito_aplicado where chave in (
+			select id || ':notice' from evento_arquivado
+			where pedido_id <> '%s' and (ocorrido_em at time zone '%s')::date = '%s')`, longLivedKey, today.Location(), day)))
+		s.want(exitDone, "schedule", "run", "nightly", "--day", day)
+	}
 	ofEvents := "repair --handler fees --from " + day + " --to " + dateBefore(today, 4)
 	return []everydayCommand{
 		{name: "plan of a small repair", prepare: addRepairsAndFold, lineOf: small(""), polls: true},
@@ -70,13 +76,7 @@ func commandsAfterRepairs(today time.Time) []everydayCommand {
 			s.want(exitDone, strings.Fields("replay queue --id fold --apply --handler balance --order account-1 --from "+
 				dateBefore(today, 3)+" --to "+dateBefore(today, -1))...)
 		}},
-		{name: "check of lost notices", line: "run --once", exit: exitPartial, says: "missing", polls: true,
-			prepare: func(s *site) {
-				s.must(pgtest.Unguarded(s.t.Context(), s.pool, `delete from efeito_aplicado where chave in (
-					select id || ':notice' from evento_arquivado
-					where pedido_id <> '`+longLivedKey+`' and (ocorrido_em at time zone '`+today.Location().String()+`')::date = '`+day+`')`))
-				s.want(exitDone, "schedule", "run", "nightly", "--day", day)
-			}},
+		{name: "check of lost notices", line: "run --once", exit: exitPartial, polls: true, prepare: lose},
 		{name: "idle pass with open nights", line: "run --once", exit: exitPartial, says: "missing"},
 		{name: "status with open nights", line: "status", exit: exitPartial, says: "missing"},
 		{name: "plan of a day", line: ofEvents, says: "notice", polls: true},

@@ -65,19 +65,23 @@ func takeTurns(ctx context.Context, conn *pgx.Conn, steps []Step) error {
 // turnTaker is the querier of a step. It hands a statement over, and returns once that has its result.
 type turnTaker func(*statement) bool
 
-// Query implements [db.Querier].
-func (wait turnTaker) Query(_ context.Context, sql string, args ...any) (pgx.Rows, error) {
+func (wait turnTaker) resultOf(sql string, args []any) *storedRows {
 	asked := &statement{sql: sql, args: args}
 	if !wait(asked) {
 		asked.result.err = context.Canceled
 	}
-	return &asked.result, asked.result.err
+	return &asked.result
+}
+
+// Query implements [db.Querier].
+func (wait turnTaker) Query(_ context.Context, sql string, args ...any) (pgx.Rows, error) {
+	rows := wait.resultOf(sql, args)
+	return rows, rows.err
 }
 
 // QueryRow implements [db.Querier].
-func (wait turnTaker) QueryRow(ctx context.Context, sql string, args ...any) pgx.Row {
-	rows, _ := wait.Query(ctx, sql, args...) // The rows have the error too.
-	return firstRow{rows.(*storedRows)}
+func (wait turnTaker) QueryRow(_ context.Context, sql string, args ...any) pgx.Row {
+	return firstRow{wait.resultOf(sql, args)}
 }
 
 // answer gives each statement its rows or its error. A batch is one transaction, so after the server has refused one,
@@ -120,7 +124,8 @@ func sendUnprepared(ctx context.Context, conn *pgx.Conn, statements []*statement
 
 func (s *statement) addTo(ctx context.Context, batch *pgconn.Batch, conn *pgx.Conn) (err error) {
 	isMode := func(arg any) bool { _, is := arg.(pgx.QueryExecMode); return is }
-	sql, args := s.sql, slices.DeleteFunc(slices.Clone(s.args), isMode)
+	sql := s.sql
+	args := slices.DeleteFunc(slices.Clone(s.args), isMode)
 	if len(args) > 0 {
 		if named, isNamed := args[0].(pgx.QueryRewriter); isNamed {
 			sql, args, err = named.RewriteQuery(ctx, conn, sql, args[1:])

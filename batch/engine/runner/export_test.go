@@ -30,7 +30,7 @@ func (r *Runner) PullBack(ctx context.Context) error { return r.pullBack(ctx, r.
 
 // LookForWork is a runner's polling without notifications.
 func (r *Runner) LookForWork(ctx context.Context) (err error) {
-	if r.client, err = r.newClient(ctx, r.pool, r.commonQueues()); err != nil {
+	if r.client, err = r.newClient(ctx, nil, r.commonQueues()); err != nil {
 		return err
 	}
 	return r.followQueues(ctx)

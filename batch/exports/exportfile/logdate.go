@@ -67,7 +67,9 @@ func (x *export) splitTimeOf(line gjson.Result, text string) (parts splitTime) {
 	case clockForm().MatchString(text):
 		parts = splitTime{date: take(func(_, text string) bool { return isBareDate(text) }), clock: text}
 	case isBareDate(text):
-		isClock := func(stem, text string) bool { return clockName().MatchString(stem) && clockForm().MatchString(text) }
+		isClock := func(stem, text string) bool {
+			return clockName().MatchString(stem) && clockForm().MatchString(text)
+		}
 		parts = splitTime{date: text, clock: take(isClock)}
 	}
 	return parts

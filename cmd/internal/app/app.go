@@ -236,7 +236,8 @@ func (a *App) Engine(ctx context.Context) (*engine.Engine, error) {
 		))
 	}
 	if a.checked != a.Config {
-		if err := errors.Join(a.Config.CheckRecipients(ctx, a.Pool), a.Config.CheckStatements(ctx, a.Pool)); err != nil {
+		err := errors.Join(a.Config.CheckRecipients(ctx, a.Pool), a.Config.CheckStatements(ctx, a.Pool))
+		if err != nil {
 			return nil, exit.AsUsage(err)
 		}
 		a.checked = a.Config

@@ -124,7 +124,9 @@ func (h holdings) gives(c state.FoundColumn, cells []keyedRow) bool {
 	}
 	const mostLabels = 12
 	recur := len(labels) <= mostLabels && (len(labels) < len(cells) || len(cells) < fewestRows)
-	isStatus := recur && !slices.ContainsFunc(cells, func(cell keyedRow) bool { return !label().MatchString(cell.Value) })
+	isStatus := recur && !slices.ContainsFunc(cells, func(cell keyedRow) bool {
+		return !label().MatchString(cell.Value)
+	})
 	return held*2 >= len(cells) || isStatus
 }
 

@@ -103,7 +103,8 @@ func Survey(ctx context.Context, pool *pgxpool.Pool, c Choice, reading func(name
 	if err != nil {
 		return nil, nil, err
 	}
-	all, err := db.Collect(ctx, pool, pgx.RowToStructByName[relation], relationsSQL, c.Table, queue, ofEvents().String())
+	all, err := db.Collect(ctx, pool, pgx.RowToStructByName[relation], relationsSQL, c.Table, queue,
+		ofEvents().String())
 	if err != nil {
 		return nil, nil, err
 	}
