@@ -38,5 +38,5 @@ var teamSQL = []mutant{
 	{"query: only reads", queryRuns, "'transaction_read_only', 'on'", "'transaction_read_only', 'off'"},
 	{"query: no unknown event", queryRuns, "if len(ids) == 0 {", "if true {"},
 	{"query: no key twice", queryRows, "a.Kind == b.Kind && a.Part == b.Part", "a.Kind == b.Kind && false"},
-	{"query: sees the other events", queryShape, "alone = alone && pinned.MatchString(", "_ = pinned.MatchString("},
+	{"query: sees the other events", queryShape, "alone = alone && pinned().MatchString(", "_ = pinned().MatchString("},
 }
