@@ -19,7 +19,9 @@ func TestP1_Environment_CopySendsNothing(t *testing.T) {
 	s.want(exitDone, "replay", "queue", "--id", "fix", "--positions", "1:3", "--apply")
 	here := s.env
 	s.env = append(here[:len(here):len(here)], "REPRISE_ENVIRONMENT=staging")
-	for _, command := range [][]string{{"run"}, {"run", "--once"}, {"sweep"}, {"live"}, {"replay", "run", "fix"}} {
+	for _, command := range [][]string{
+		{"run"}, {"run", "--once"}, {"sweep"}, {"live"}, {"replay", "run", "fix"}, {"status"},
+	} {
 		if r := s.want(exitRefused, command...); !strings.Contains(r.errout, "production") ||
 			!strings.Contains(r.errout, "staging") {
 			t.Errorf("%v: %s", command, r.errout)
@@ -38,4 +40,5 @@ func TestP1_Environment_CopySendsNothing(t *testing.T) {
 	if n := s.provider.Totals().Requests; n != 3 {
 		t.Errorf("%d requests", n)
 	}
+	s.want(exitDone, "status")
 }

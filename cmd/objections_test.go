@@ -99,6 +99,19 @@ func TestP33_Objection_RepairUsedAnotherPath(t *testing.T) {
 	m.wantHandlerSent("ev-2 ev-3 ev-4 ev-5 ev-6")
 }
 
+func TestP33_RepairUsesAnotherPathAfterTheApproval(t *testing.T) {
+	m := newTeamWithLostMails(t)
+	check := m.check(2)
+	m.pass(status.Check)
+	m.want(exitDone, "replay", "approve", check)
+	m.repairWith("lost", `select n as id, 'p-' || n || '@example.com' as "to" from generate_series(2, 3) n`,
+		fmt.Sprintf("url = %q", m.providerURL()+"/withTemplate"))
+	m.run("run", "--once")
+	m.wantHandlerSent("ev-4 ev-5 ev-6")
+	m.wantText(`select string_agg(evento_id, ' ' order by evento_id) from efeito_aplicado
+		where estado = 'incerto' and motivo = 'reparo/lost'`, "ev-2 ev-3")
+}
+
 // providerURL returns that of the configuration's only provider.
 func (m *team) providerURL() string {
 	_, rest, _ := strings.Cut(m.configText(), "url = \"")

@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/service"
+	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -29,7 +30,7 @@ func newStatus(a *app.App) *cobra.Command {
 			"schedules with missed or failed slots; lost processes; an overdue pass; an archive without new " +
 			"events; a live consumer that is behind or has skipped events. Open items count whenever they began.\n\n" +
 			"Use it as a monitoring check: it exits with 0 if nothing needs a person, 3 if something does, and 1 " +
-			"if the database does not answer within --timeout.",
+			"if the database does not answer within --timeout. It exits with 4 on another environment's database.",
 		Example: "  reprise status\n  reprise status --since \"2026-10-14 18:00\"\n  reprise status --since 8h --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -39,6 +40,10 @@ func newStatus(a *app.App) *cobra.Command {
 			ctx, cancel := context.WithTimeout(cmd.Context(), limit)
 			defer cancel()
 			s, err := service.Status(ctx, a, since)
+			if err == nil && a.Config != nil && a.Config.Environment != "" {
+				// That all is well in another database is no news of the one that the configuration means.
+				err = schema.CheckEnvironment(ctx, a.Pool, a.Config.Environment)
+			}
 			if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 				err = bilingual.Errorf(
 					"the database gave no answer within %s: does it answer at the host and port of the database URL?",

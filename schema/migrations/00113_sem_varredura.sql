@@ -238,6 +238,7 @@ declare
     duvida boolean;
     detido boolean;
     reparos boolean;
+    vizinhos_desde timestamptz;
     passo text;
 begin
     if coalesce(pg_partition_root(tg_relid), tg_relid) is distinct from 'ESQUEMA.efeito_aplicado'::regclass then
@@ -247,9 +248,13 @@ begin
         exists (select from ESQUEMA.efeito_duvida),
         exists (select from ESQUEMA.reprocessamento r
             where r.id = new.execucao_id and (r.estado in ('pausado', 'cancelado') or r.revertido_em is not null)),
-        exists (select from ESQUEMA.efeito_destino d where ESQUEMA.reparo_usou(d.destino))
-    into paradas, duvida, detido, reparos;
-    if not (paradas or duvida or detido or reparos) then
+        exists (select from ESQUEMA.efeito_destino d where ESQUEMA.reparo_usou(d.destino)),
+        (select r.criado_em from ESQUEMA.reprocessamento r where r.id = new.execucao_id and exists (
+            select from ESQUEMA.efeito_destino d join ESQUEMA.destino_maquina proprio using (destino)
+            join ESQUEMA.destino_maquina outro using (maquina)
+            where outro.destino <> d.destino and ESQUEMA.reparo_usou(outro.destino)))
+    into paradas, duvida, detido, reparos, vizinhos_desde;
+    if not (paradas or duvida or detido or reparos or vizinhos_desde is not null) then
         -- The trigger's condition reads this, and spares the other rows of the statement a third of their cost.
         perform set_config('reprise.portao', new.execucao_id || statement_timestamp()::text, true);
         return new;
@@ -272,6 +277,12 @@ begin
     if reparos and exists (select from ESQUEMA.efeito_destino where tipo_efeito = new.tipo_efeito) then
         passo := (select parecido.passo
             from ESQUEMA.reparo_parecidos(new.tipo_efeito, array[new.evento_id], array[new.conteudo], false) parecido);
+    end if;
+    -- An approval asks about what repairs have sent by other paths of the host, but cannot know of a later one.
+    if passo is null and vizinhos_desde is not null
+            and exists (select from ESQUEMA.efeito_destino where tipo_efeito = new.tipo_efeito) then
+        passo := (select parecido.passo from ESQUEMA.reparo_parecidos(
+            new.tipo_efeito, array[new.evento_id], array[new.conteudo], true, vizinhos_desde) parecido);
     end if;
     if passo is not null and ESQUEMA.reparo_retem(new, passo) then
         return null;
@@ -423,7 +434,7 @@ $$;
 
 -- Source: functions/repair/reparo_parecidos.sql
 create or replace function ESQUEMA.reparo_parecidos(p_tipo text, p_eventos text[], p_conteudos jsonb[],
-        p_outro_caminho boolean) returns table (lugar int, passo text)
+        p_outro_caminho boolean, p_desde timestamptz default '-infinity') returns table (lugar int, passo text)
     language plpgsql stable set search_path = pg_catalog, pg_temp set enable_seqscan = off set jit = off
     set plan_cache_mode = force_generic_plan as $$
 begin
@@ -452,7 +463,7 @@ begin
             where destino = alvo.destino and valor = marca and planejado_em >= e.ocorrido_em offset 0) v,
             lateral (select * from ESQUEMA.efeito_aplicado where chave = v.chave offset 0) f
         where (marca = any(valores) or (f.conteudo::text ~ '@' and efeito.conteudo::text ~ '@') is not true)
-            and (f.desfecho in ('aplicado', 'confirmado') or f.estado = 'incerto'
+            and f.atualizado_em >= p_desde and (f.desfecho in ('aplicado', 'confirmado') or f.estado = 'incerto'
                 or (f.estado = 'reservado' and (not f.livre or f.pode_ter_saido)))
         limit 1) parecido
     order by efeito.numero, parecido.chave;

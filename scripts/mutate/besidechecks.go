@@ -15,6 +15,8 @@ var besideFiles = []string{besideForestalls, besideHolds, besideAuthors, besideN
 var besideChecks = []mutant{
 	{"beside: a later event is sent", besideForestalls, " and planejado_em >= e.ocorrido_em", ""},
 	{"beside: the id of the key's row", besideForestalls, "unnest(valores || finais)", "unnest(valores)"},
+	{"beside: an approval has seen a step", besideForestalls, "f.atualizado_em >= p_desde and ", ""},
+	{"beside: another path after the approval", besideForestalls, "f.atualizado_em >= p_desde", "p_desde = '-infinity'"},
 	{"beside: a resend leaves", besideHolds, "starts_with(r.motivo_antes, 'reparo/')", "false"},
 	{"beside: a retry is held", besideHolds, "f.estado = 'reservado' and (f.livre", "false and (f.livre"},
 	{"beside: a person takes a repair back", besideAuthors, "r.id = escrita.reescrita_por", "false"},

@@ -10,6 +10,7 @@ declare
     duvida boolean;
     detido boolean;
     reparos boolean;
+    vizinhos_desde timestamptz;
     passo text;
 begin
     if coalesce(pg_partition_root(tg_relid), tg_relid) is distinct from 'ESQUEMA.efeito_aplicado'::regclass then
@@ -19,9 +20,13 @@ begin
         exists (select from ESQUEMA.efeito_duvida),
         exists (select from ESQUEMA.reprocessamento r
             where r.id = new.execucao_id and (r.estado in ('pausado', 'cancelado') or r.revertido_em is not null)),
-        exists (select from ESQUEMA.efeito_destino d where ESQUEMA.reparo_usou(d.destino))
-    into paradas, duvida, detido, reparos;
-    if not (paradas or duvida or detido or reparos) then
+        exists (select from ESQUEMA.efeito_destino d where ESQUEMA.reparo_usou(d.destino)),
+        (select r.criado_em from ESQUEMA.reprocessamento r where r.id = new.execucao_id and exists (
+            select from ESQUEMA.efeito_destino d join ESQUEMA.destino_maquina proprio using (destino)
+            join ESQUEMA.destino_maquina outro using (maquina)
+            where outro.destino <> d.destino and ESQUEMA.reparo_usou(outro.destino)))
+    into paradas, duvida, detido, reparos, vizinhos_desde;
+    if not (paradas or duvida or detido or reparos or vizinhos_desde is not null) then
         -- The trigger's condition reads this, and spares the other rows of the statement a third of their cost.
         perform set_config('reprise.portao', new.execucao_id || statement_timestamp()::text, true);
         return new;
@@ -44,6 +49,12 @@ begin
     if reparos and exists (select from ESQUEMA.efeito_destino where tipo_efeito = new.tipo_efeito) then
         passo := (select parecido.passo
             from ESQUEMA.reparo_parecidos(new.tipo_efeito, array[new.evento_id], array[new.conteudo], false) parecido);
+    end if;
+    -- An approval asks about what repairs have sent by other paths of the host, but cannot know of a later one.
+    if passo is null and vizinhos_desde is not null
+            and exists (select from ESQUEMA.efeito_destino where tipo_efeito = new.tipo_efeito) then
+        passo := (select parecido.passo from ESQUEMA.reparo_parecidos(
+            new.tipo_efeito, array[new.evento_id], array[new.conteudo], true, vizinhos_desde) parecido);
     end if;
     if passo is not null and ESQUEMA.reparo_retem(new, passo) then
         return null;

@@ -1,9 +1,9 @@
 -- Returns the places of those among some effects of a kind that a repair's step resembles, each with the key of such a
 -- step. That step has gone to the effect's destination since the event, or with p_outro_caminho to another path of that
 -- host. Its content has an address or an id of the effect. The key of the event is one of those. Words count only in a
--- content that has nothing better, and so does the event's id.
+-- content that has nothing better, and so does the event's id. Steps that were settled before p_desde are left out.
 create or replace function ESQUEMA.reparo_parecidos(p_tipo text, p_eventos text[], p_conteudos jsonb[],
-        p_outro_caminho boolean) returns table (lugar int, passo text)
+        p_outro_caminho boolean, p_desde timestamptz default '-infinity') returns table (lugar int, passo text)
     language plpgsql stable set search_path = pg_catalog, pg_temp set enable_seqscan = off set jit = off
     set plan_cache_mode = force_generic_plan as $$
 begin
@@ -32,7 +32,7 @@ begin
             where destino = alvo.destino and valor = marca and planejado_em >= e.ocorrido_em offset 0) v,
             lateral (select * from ESQUEMA.efeito_aplicado where chave = v.chave offset 0) f
         where (marca = any(valores) or (f.conteudo::text ~ '@' and efeito.conteudo::text ~ '@') is not true)
-            and (f.desfecho in ('aplicado', 'confirmado') or f.estado = 'incerto'
+            and f.atualizado_em >= p_desde and (f.desfecho in ('aplicado', 'confirmado') or f.estado = 'incerto'
                 or (f.estado = 'reservado' and (not f.livre or f.pode_ter_saido)))
         limit 1) parecido
     order by efeito.numero, parecido.chave;
