@@ -42,7 +42,9 @@ fold = true
 			s.exec(`create table conta (id text primary key, versao bigint not null, saldo bigint not null)`)
 			s.archive(events)
 			// A key that alone begins at version 2 would be held for its lost beginning.
-			s.exec(`update evento_arquivado set versao = versao - 1 where pedido_id = 'P-0'`)
+			// Versions are unique after each row, and the rows come in any order, so they move by a detour.
+			s.exec(`update evento_arquivado set versao = versao + 1000 where pedido_id = 'P-0'`)
+			s.exec(`update evento_arquivado set versao = versao - 1001 where pedido_id = 'P-0'`)
 			s.want(exitDone, "replay", "queue", "--id", "a", "--positions", fmt.Sprintf("1:%d", events), "--apply",
 				"--partitions", "4")
 			s.env = []string{fmt.Sprintf("REPRISE_FAILPOINT=%s:%d", kill.step, kill.hit)}
