@@ -32,29 +32,26 @@ const missingSQL = `
 // recipient, so it counts only within one key.
 var twinsSQL = `
 	with ` + missingSQL + `, recorded as (
-		select true as is_archived, event.id, event.pedido_id, entry.*
+		select event.id, event.pedido_id, entry.conteudo, entry.estado, entry.desfecho
 		from evento_arquivado event, lateral (
-			select conteudo, estado, desfecho from efeito_aplicado where chave = event.id || ':' || @stored_kind::text
+			select * from efeito_aplicado where chave = event.id || ':' || @stored_kind::text
 			union all
-			select conteudo, estado, desfecho from efeito_aplicado
+			select * from efeito_aplicado
 			where evento_id = event.id and tipo_efeito = @stored_kind and chave <> evento_id || ':' || tipo_efeito
 			offset 0) entry
 		where exists (select from missing) and` + scopesql.HasEvent + `
 		union all
 		-- A consumer that spells the ids of events otherwise has recorded its messages under ids that no event has.
-		select false, evento_id, evento_id, conteudo, estado, desfecho from (
+		select evento_id, evento_id, conteudo, estado, desfecho from (
 			select * from efeito_aplicado
 			where starts_with(estado, 'concluido') and tipo_efeito = @stored_kind and expurgo = ''
 				and atualizado_em >= (select min(ocorrido_em) from missing)
 			order by atualizado_em limit 100000) entry
-	), alike as materialized (
-		-- Few effects have the content of a missing one, and only those are worth more work.
-		select recorded.* from recorded join (select distinct conteudo::jsonb from missing) wanted using (conteudo)
+		where not exists (select from evento_arquivado where id = entry.evento_id offset 0)
 	), sent as materialized (
-		select id, pedido_id, conteudo from alike
+		select id, pedido_id, conteudo from recorded
 		where estado <> 'reservado' and coalesce(desfecho, 'aplicado') in ('aplicado', 'confirmado')
 			and conteudo not in ('null', expurgo_marca())
-			and (is_archived or not exists (select from evento_arquivado where id = alike.id offset 0))
 	), owned as (
 		select conteudo, min(id) as id from sent group by conteudo having min(pedido_id) = max(pedido_id)
 	), twin as (
