@@ -58,7 +58,8 @@ func reportsFailure(r reply) bool {
 	answered := topLevelOf(r.body)
 	return slices.ContainsFunc([]string{"status", "result", "ack"}, func(name string) bool {
 		word := strings.TrimSpace(answered[name].Str)
-		return word != "" && failureWord().MatchString(word) && !strings.EqualFold(topLevelOf(storable(r.asked))[name].Str, word)
+		return word != "" && failureWord().MatchString(word) &&
+			!strings.EqualFold(topLevelOf(storable(r.asked))[name].Str, word)
 	})
 }
 

@@ -260,7 +260,8 @@ var receiptPrefix = lazy.Regexp(`^[A-Za-z]+_`)
 func (e *Effect) hasOtherReceipt(receipt string) bool {
 	prefix := receiptPrefix().FindString(receipt)
 	return slices.ContainsFunc(e.Entry.Receipts, func(own string) bool {
-		return outcome.IsToken(own) && receiptPrefix().FindString(own) == prefix && (prefix != "" || len(own) == len(receipt))
+		return outcome.IsToken(own) && receiptPrefix().FindString(own) == prefix && (prefix != "" ||
+			len(own) == len(receipt))
 	})
 }
 

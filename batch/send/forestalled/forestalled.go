@@ -87,7 +87,8 @@ func NoteRequests(ctx context.Context, pool *pgxpool.Pool, destination string, p
 // inSimulationSQL reads no effect of a kind whose destination no repair has used.
 const inSimulationSQL = `
 	with open as (
-		select list.tipo_efeito, array_agg(event.id) as events, array_agg(nullif(effect.conteudo, '')::jsonb) as contents
+		select list.tipo_efeito, array_agg(event.id) as events,
+			array_agg(nullif(effect.conteudo, '')::jsonb) as contents
 		from reprocessamento_efeito list
 		cross join unnest(list.posicoes, list.conteudos) effect(posicao, conteudo)
 		cross join lateral (select * from evento_arquivado where posicao = effect.posicao offset 0) event

@@ -102,7 +102,8 @@ func (b *Binder) textOf(ctx context.Context, wanted parameterType, value gjson.R
 			return "", err
 		}
 		return string(row[0]), nil
-	case wanted.isInteger() && isNumber && strings.ContainsAny(value.Raw, ".eE") && shortExponent().MatchString(value.Raw):
+	case wanted.isInteger() && isNumber && strings.ContainsAny(value.Raw, ".eE") &&
+		shortExponent().MatchString(value.Raw):
 		if exact, ok := new(big.Rat).SetString(value.Raw); ok && exact.IsInt() {
 			return exact.Num().String(), nil
 		}

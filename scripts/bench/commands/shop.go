@@ -99,7 +99,8 @@ func (s *shop) run(ctx context.Context, script, input string) (seconds float64, 
 	began := time.Now()
 	printed, err := command.CombinedOutput()
 	seconds = time.Since(began).Seconds()
-	if isOfReprise := strings.Contains(script, "reprise "); isOfReprise && command.ProcessState.ExitCode() == needsPerson {
+	if isOfReprise := strings.Contains(script, "reprise "); isOfReprise &&
+		command.ProcessState.ExitCode() == needsPerson {
 		err = nil
 	}
 	if err != nil {

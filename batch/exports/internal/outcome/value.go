@@ -101,7 +101,8 @@ func classOf(value string) class {
 		return goodCode
 	case isCode(value):
 		return badCode
-	case (isNumeric || hasColon) && len(value) >= len("1:00") && (beginsWithDay(value) || timeForm().MatchString(value)):
+	case (isNumeric || hasColon) && len(value) >= len("1:00") && (beginsWithDay(value) ||
+		timeForm().MatchString(value)):
 		return instant
 	case isNumeric && numberForm().MatchString(value):
 		return number
